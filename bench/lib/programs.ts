@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Mutex, type Package } from "@quorate/core/internal";
 import { markTypedSeed } from "@quorate/programs/internal";
+import { makePackage, type ReceivedOffer } from "@quorate/sdk/internal/steps";
 import { programs as demoPrograms } from "../../packages/devnet/src/programs/index.ts";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { pickCases, pickSize } from "./options.ts";
@@ -156,14 +157,17 @@ async function settle(
   { name, pkg, isRight }: Trial,
   sending: Mutex,
 ): Promise<string | undefined> {
-  const parameters = { ...pkg, tasks: [{ args: [] }], perJob: 1, wishes: jobOptions, label: name };
-  for await (const { results, error } of requester.map(parameters, { sending: (send) => sending.run(send) })) {
-    const [result] = results ?? [];
-    if (result === undefined) return String(error);
-    if (result.kind === "failed") return `failed with ${result.cause}`;
-    if (!(await isRight(result.output))) return "the result differs from the expected one";
+  try {
+    const { jobId } = await requester.requestJob({ prepared: makePackage(pkg), wishes: jobOptions, label: name });
+    const offers: ReceivedOffer[] = [];
+    for await (const offer of requester.collectOffers(jobId)) if (offers.push(offer) === jobOptions.seats) break;
+    await sending.run(async () => requester.openJob(jobId, await requester.selectOffers(jobId, offers)));
+
+    const { bytes } = await requester.fetchResult(jobId);
+    return (await isRight(bytes)) ? undefined : "the result differs from the expected one";
+  } catch (error) {
+    return String(error);
   }
-  return undefined;
 }
 
 /**

@@ -11,13 +11,10 @@ const FEE_ARITHMETIC = [
   "DEFAULT_STANDBY_BPS",
   "escrowOf",
   "getMaxEscrow",
-  "escrowBoundOf",
   "settlementOf",
-  "leastQuorum",
   "getMinQuorum",
   "roundPrice",
   "completeJobOptions",
-  "completeWishes",
   "buildRequest",
   "BPS",
   "10000n",
@@ -72,8 +69,6 @@ export function checkFrontEnd(
     if (name !== undefined && RESTRICTED.has(name)) used.add(name);
     if (name !== undefined && USER_FRONT_ENDS.test(path) && isQueryStep(node, name)) used.add(name);
     if (name !== undefined && path.startsWith("packages/cli/") && bypassesConnection(node, name)) used.add(name);
-    // Arrays have a `map` too.
-    if (name === "map" && /^[\w.?]*requester\??\.map\(/i.test(node.getText())) used.add(name);
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true));

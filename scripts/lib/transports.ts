@@ -2,7 +2,7 @@
 
 /** The RPC client itself, and the local market, which only talks to the chain that it started. */
 const EXEMPT = /^packages\/(chain\/src\/(rpc|sources)|devnet|testkit)\//;
-const TRANSPORTS = /\b(http|fallback|webSocket|nodeTransport|getHttpRpcClient)\b|\* as/;
+const TRANSPORTS = /\b(http|fallback|webSocket|getHttpRpcClient)\b|\* as/;
 const IMPORT = /^import (?!type )([^;]*?) from "(?:viem|wagmi|@wagmi\/core|@quorate\/chain)(?:\/utils|\/internal)?";/gm;
 
 /** Findings where product code could build an RPC transport from a URL. */

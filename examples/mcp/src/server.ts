@@ -29,16 +29,13 @@ const jobInput = z.strictObject({
     .describe("How a ready program reads its table, such as { mapping } from a preview"),
 });
 
-const runInput = jobInput
-  .extend({
-    id: z.string().min(1).max(100).describe("Your name for this job. Calls with one id share one job and one payment"),
-    draw: z
-      .strictObject({ name: z.string().describe("The public name that participants were told") })
-      .optional()
-      .describe("For a draw, instead of a seed. This locks the list on chain, for good"),
-    drawName: z.string().optional().describe("Deprecated: use draw"),
-  })
-  .refine(({ draw, drawName }) => draw === undefined || drawName === undefined, "Pass only draw, without drawName");
+const runInput = jobInput.extend({
+  id: z.string().min(1).max(100).describe("Your name for this job. Calls with one id share one job and one payment"),
+  draw: z
+    .strictObject({ name: z.string().describe("The public name that participants were told") })
+    .optional()
+    .describe("For a draw, instead of a seed. This locks the list on chain, for good"),
+});
 
 const pollInput = z.strictObject({
   id: z.string().min(1).describe("The id that you gave run_job, or that of a running call. Not a jobId"),
@@ -93,8 +90,8 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
     };
   }
 
-  function runJob({ id, drawName, ...job }: z.infer<typeof runInput>, { mcpReq }: ServerContext) {
-    const input = { ...toRequest(job), id, draw: drawName === undefined ? job.draw : { name: drawName } };
+  function runJob({ id, ...job }: z.infer<typeof runInput>, { mcpReq }: ServerContext) {
+    const input = { ...toRequest(job), id };
     const run = (signal: AbortSignal) => quorate.runJob(input, { signal }).then(showOutput);
     return tasks.call({ id, input, run, onCanceled: () => cancelUnpaid(id) }, mcpReq.signal);
   }

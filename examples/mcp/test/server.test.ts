@@ -177,14 +177,11 @@ test("long output is cut between characters, with a notice", async (t) => {
   assert.match(`${(await run(JOB)).message}`, /^€+\n\[92008 characters cut\]\n€+KeyError$/);
 });
 
-test("a draw takes its name in either spelling, and its example has no seed", async (t) => {
+test("a draw takes its name, and its example has no seed", async (t) => {
   const { runJob, run } = await start(t, async () => OUTPUT);
   const draw = { name: "May" };
-  for (const named of [{ draw }, { drawName: "May" }, { draw, drawName: "June" }]) await run({ ...JOB, ...named });
-  assert.deepEqual(
-    runJob.mock.calls.map((call) => call.arguments[0].draw),
-    [draw, draw],
-  );
+  await run({ ...JOB, draw });
+  assert.deepEqual(runJob.mock.calls[0]?.arguments[0].draw, draw);
 
   const programs = (await run({}, "list_programs")).programs as { name: string; example: { options: object } }[];
   assert.deepEqual(programs.find(({ name }) => name === "draw")?.example.options, { seats: "2" });

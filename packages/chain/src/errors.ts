@@ -1,20 +1,5 @@
 import { FatalError, RetryableError } from "@quorate/core";
 
-/** The error codes of this package. */
-export type ChainErrorCode =
-  | "CHAIN_RESET"
-  | "CHAIN_MISMATCH"
-  | "REORG_TOO_DEEP"
-  | "FOLLOWER_CONFIG"
-  | "FOLLOWER_HANDLER_ASYNC"
-  | "SOURCE_UNAVAILABLE"
-  | "SOURCE_LIED"
-  | "SOURCES_DISAGREE"
-  | "HISTORY_PRUNED"
-  | "LOG_UNKNOWN"
-  | "NODES_DISAGREE"
-  | "NODES_SILENT";
-
 /** A source failed, timed out or refused. A retry or another source may succeed. */
 export class SourceUnavailableError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {

@@ -42,10 +42,10 @@ export {
   revertDataIn,
 } from "./rpc-errors.ts";
 export { withTimeout } from "./sleep.ts";
+export type { KnownLogRange } from "./sources/call-limiter.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
 export { getAdvisedRate, keepsUp } from "./sources/limits.ts";
 export type { LogSearch } from "./sources/log-reader.ts";
-export { type KnownLogRange, nodeTransport } from "./sources/node-transport.ts";
 export type { RpcClient } from "./sources/viem-source.ts";
 export { getChainTimeouts } from "./timeouts.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";

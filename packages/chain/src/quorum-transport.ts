@@ -2,7 +2,7 @@ import { canonicalJson } from "@quorate/core/internal";
 import { createTransport, type Hex, type Transport } from "viem";
 import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
 import { revertData } from "./rpc-errors.ts";
-import { logRangeOf } from "./sources/node-transport.ts";
+import { logRangeOf } from "./sources/call-limiter.ts";
 
 /** Options of {@link quorumTransport}. */
 export type RpcQuorumOptions = {

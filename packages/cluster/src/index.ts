@@ -9,7 +9,6 @@ export {
   openPool,
   postgresSetting,
 } from "@quorate/postgres/internal/driver";
-export { shareDatabase } from "./legacy/share.ts";
 export { connectWorkers, listWorkers, type Workers } from "./queue/client.ts";
 export { describeWorkers, watchWorkers } from "./queue/health.ts";
 export { runWorker, type Tasks } from "./queue/worker.ts";

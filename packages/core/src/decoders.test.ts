@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { pad, unpad } from "./crypto/padding.ts";
 import { isQuorateError } from "./errors.ts";
 import { cidOf, DAG_PB_CODEC, digestOf, isCid } from "./packaging/block.ts";
-import { decodeFailure, encodeFailure } from "./packaging/failure.ts";
 import { decodePackage, encodePackage } from "./packaging/package.ts";
 import { encryptPackage, readPackageRoot } from "./packaging/package-cipher.ts";
 import { dayReadings } from "./parsing/date-input.ts";
@@ -51,8 +50,6 @@ function assertOneEncoding<T>(
 test("packages, failures and padding have canonical encodings", () => {
   const sample = encodePackage(buildPackage());
   assertOneEncoding(sample, { read: decodePackage, write: encodePackage, code: "PACKAGE_MALFORMED", seed: 1 });
-  const failure = encodeFailure({ cause: 1, exitCode: 7 });
-  assertOneEncoding(failure, { read: decodeFailure, write: encodeFailure, code: "FAILURE_MALFORMED", seed: 2 });
   const read = (bytes: Uint8Array): Uint8Array => unpad(bytes, 64);
   const write = (content: Uint8Array): Uint8Array => pad(content, 64);
   assertOneEncoding(pad(new Uint8Array(20), 64), { read, write, code: "PADDING_MALFORMED", seed: 3 });

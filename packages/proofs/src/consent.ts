@@ -1,7 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { fieldElement, parseWith, unixTime } from "@quorate/receipt-check/internal";
-import { dateOf, toJson } from "@quorate/receipt-check/internal/questions";
-import * as z from "zod";
+import { dateOf } from "@quorate/receipt-check/internal/questions";
 import { type BlindQuestion, consentMessage, type Question, queryOfQuestion } from "./query.ts";
 import { type SubjectSignature, verifySignature } from "./subject.ts";
 
@@ -13,28 +11,6 @@ export type Consent = {
   readonly notAfter: number;
   readonly signature: SubjectSignature;
 };
-
-/** Schema of a consent in JSON; numbers are decimal strings. */
-export const consentSchema: z.ZodType<Consent> = z.strictObject({
-  query: fieldElement,
-  leaf: fieldElement,
-  notAfter: unixTime,
-  signature: z.strictObject({ R8x: fieldElement, R8y: fieldElement, S: fieldElement }),
-});
-
-/**
- * Parses a consent from untrusted JSON.
- *
- * @throws FatalError `CONSENT_INVALID`.
- */
-export function parseConsent(json: unknown): Consent {
-  return parseWith(consentSchema, json, "CONSENT_INVALID", "The consent is malformed");
-}
-
-/** Converts a consent to the JSON value that {@link parseConsent} reads. */
-export function consentToJson(consent: Consent): unknown {
-  return toJson(consent);
-}
 
 /** Parameters of {@link verifyConsent}. */
 export type VerifyConsentParameters = {

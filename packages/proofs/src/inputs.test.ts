@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { FIELD_MODULUS, openCipher, toJson } from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
-import { consentToJson, parseConsent, verifyConsent } from "./consent.ts";
+import { verifyConsent } from "./consent.ts";
 import { assertFieldElements, type BuildInputsParameters, buildInputs } from "./inputs.ts";
 import { checkRecord, leafOf, parseRecord, type RecordData, type ScorecardRecord } from "./record.ts";
 import { subjectFromSecret } from "./subject.ts";
@@ -183,17 +183,8 @@ describe("records", () => {
 });
 
 describe("consents", () => {
-  test("round-trip through JSON and verify, and malformed ones are rejected", async () => {
-    const read = parseConsent(JSON.parse(JSON.stringify(consentToJson(fits.consent))));
-    assert.deepEqual(read, fits.consent);
-    verifyConsent({ consent: read, question: fits.question, now: NOW });
-    for (const broken of [
-      {},
-      { ...(toJson(read) as object), leaf: `${FIELD_MODULUS}` },
-      { ...(toJson(read) as object), note: 1 },
-    ]) {
-      await assertCode(() => parseConsent(broken), "CONSENT_INVALID");
-    }
+  test("verify if they fit their question", () => {
+    assert.doesNotThrow(() => verifyConsent({ consent: fits.consent, question: fits.question, now: NOW }));
   });
 
   test("are invalid for another threshold, asker or key", async () => {

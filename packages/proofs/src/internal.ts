@@ -79,7 +79,7 @@ export {
 } from "@quorate/receipt-check/internal/questions";
 export { describeStatement, encodeStatement, parseStatement, type Statement } from "@quorate/receipt-check/questions";
 export { describeIdentityChanges, recordChanges } from "./changes.ts";
-export { parseConsent, verifyConsent } from "./consent.ts";
+export { verifyConsent } from "./consent.ts";
 export { createReceipt } from "./create-receipt.ts";
 export * from "./index.ts";
 export type { CircuitInputs } from "./inputs.ts";

@@ -2,19 +2,12 @@ import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { parseStatement, parseVerificationKey, type Statement } from "@quorate/receipt-check/internal/questions";
 import { assertParser } from "@quorate/testkit";
-import {
-  consentRequestToJson,
-  parseConsent,
-  parseConsentRequest,
-  parseDatasetDefinition,
-  parseReceipt,
-} from "./internal.ts";
+import { consentRequestToJson, parseConsentRequest, parseDatasetDefinition, parseReceipt } from "./internal.ts";
 import { parseRecord } from "./record.ts";
 import {
   ASKER,
   AT_LEAST,
   buildIncomeRecord,
-  buildProofParameters,
   buildReviewParameters,
   CARD,
   CODE_HASH,
@@ -70,13 +63,7 @@ describe("JSON input round-trips, or is rejected with a coded error", () => {
     assertParser({ samples: [DATASET], parse: parseDatasetDefinition, codes: ["DATASET_INVALID"], seed: 3 });
   });
 
-  it("a consent and a consent request", () => {
-    assertParser({
-      samples: [buildProofParameters().consent],
-      parse: parseConsent,
-      codes: ["CONSENT_INVALID"],
-      seed: 4,
-    });
+  it("a consent request", () => {
     assertParser({
       samples: [
         consentRequestToJson(buildReviewParameters().request),

@@ -55,7 +55,7 @@ export type LeafOwner = {
 const value = decimalBelow(VALUE_LIMIT, "2^64");
 const meta = { validFrom: unixTime, validUntil: unixTime, budget: z.int().min(1).max(65_535) };
 /** Schema of a record in JSON: values are decimal strings of the encoded numbers. */
-export const recordSchema: z.ZodType<RecordData> = z.discriminatedUnion("kind", [
+const recordSchema: z.ZodType<RecordData> = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("attribute"), attribute: attributeDefinitionSchema, value, ...meta }),
   z.strictObject({
     kind: z.literal("scorecard"),

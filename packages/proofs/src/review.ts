@@ -26,7 +26,7 @@ import type { Consent } from "./consent.ts";
 import { checkProvable } from "./inputs.ts";
 import { type AnsweredQuestion, combineAnswers, type Knowledge, type Revealed } from "./internal/combine-answers.ts";
 import { type BlindQuestion, consentMessage, queryOfQuestion } from "./query.ts";
-import { leafOf, NO_END, type RecordData, recordSchema, titleOf, topicOf, valuesOf } from "./record.ts";
+import { leafOf, NO_END, type RecordData, titleOf, topicOf, valuesOf } from "./record.ts";
 import { type PublicKey, type Subject, subjectIdOf } from "./subject.ts";
 import { pathRoot, TREE_DEPTH, type TreePath } from "./tree.ts";
 
@@ -174,22 +174,6 @@ const requestSchema: z.ZodType<ConsentRequest> = z.strictObject({
       .transform((text) => text as Hex),
   }),
   providerUrl: z.url({ protocol: /^https?$/ }).max(2000),
-});
-
-const path: z.ZodType<TreePath> = z.strictObject({
-  index: z.array(z.int().min(0).max(7)).length(TREE_DEPTH),
-  siblings: z.array(z.array(fieldElement).length(7)).length(TREE_DEPTH),
-});
-
-/** Schema of a path in JSON. */
-export const treePathSchema: z.ZodType<TreePath> = path;
-
-/** Schema of a subject's own record in JSON, as a provider sends it. */
-export const ownRecordSchema: z.ZodType<Omit<OwnRecord, "stored">> = z.strictObject({
-  record: recordSchema,
-  person: fieldElement,
-  path,
-  nk: z.optional(decimalBelow(1n << 250n, "2^250")),
 });
 
 /**

@@ -46,7 +46,7 @@ export type TypedDataSigner = {
 };
 
 /** What a wallet shows as the purpose of the key. */
-export const SUBJECT_KEY_PURPOSE = "Make my key for questions about me at this provider. Sign only in Quorate.";
+const SUBJECT_KEY_PURPOSE = "Make my key for questions about me at this provider. Sign only in Quorate.";
 
 const { Point } = babyjubjub;
 const { ORDER: subgroupOrder } = Point.Fn;

@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { FIELD_MODULUS, hash } from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
-import { createTree, loadTree, pathRoot } from "./tree.ts";
+import { createTree, pathRoot } from "./tree.ts";
 
 fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
 
@@ -101,7 +101,6 @@ describe("the Merkle tree of records", () => {
     for (let n = 1; n < 77; n++) filled.set(n, 0n);
     assert.equal(grown.root, filled.root);
     assert.equal(pathRoot(2n, grown.path(77)), grown.root);
-    assert.equal(loadTree(grown.serialize()).root, grown.root);
     await assertCode(() => grown.grow(513), "TREE_FULL");
   });
 
@@ -117,26 +116,5 @@ describe("the Merkle tree of records", () => {
     await assertCode(() => tree.set(0, FIELD_MODULUS), "FIELD_OVERFLOW");
     await assertCode(() => createTree().insert(-1n), "FIELD_OVERFLOW");
     assert.throws(() => createTree().insert(0n), RangeError);
-  });
-
-  test("round-trips through bytes, and detects any corruption", async () => {
-    const tree = createTree({ depth: 3 });
-    for (let n = 1n; n <= 70n; n++) tree.insert((FIELD_MODULUS - 1n) / n);
-    tree.set(3, 0n);
-    const bytes = tree.serialize();
-    const read = loadTree(bytes);
-    assert.deepEqual([read.depth, read.size, read.root, read.get(69)], [3, 70, tree.root, tree.get(69)]);
-    assert.equal(pathRoot(read.get(69), read.path(69)), tree.root);
-    read.insert(5n);
-    tree.insert(5n);
-    assert.equal(read.root, tree.root);
-    for (const place of [0, 6, 7, 11, 40, bytes.length - 1]) {
-      const damaged = bytes.slice();
-      damaged[place] = (damaged[place] ?? 0) ^ 1;
-      await assertCode(() => loadTree(damaged), "TREE_DAMAGED");
-    }
-    await assertCode(() => loadTree(bytes.subarray(1)), "TREE_DAMAGED");
-    await assertCode(() => loadTree(bytes.subarray(0, -1)), "TREE_DAMAGED");
-    await assertCode(() => loadTree(new Uint8Array()), "TREE_DAMAGED");
   });
 });

@@ -1,6 +1,5 @@
-import { sha256 } from "@noble/hashes/sha2.js";
-import { concatBytes, equalBytes, FatalError, utf8 } from "@quorate/core/internal";
-import { assertField, FIELD_MODULUS, hash } from "@quorate/receipt-check/internal/questions";
+import { FatalError } from "@quorate/core/internal";
+import { assertField, hash } from "@quorate/receipt-check/internal/questions";
 
 /** Children per node. */
 export const TREE_ARITY = 8;
@@ -43,16 +42,10 @@ export type RecordTree = {
   path(index: number): TreePath;
   /** Returns an independent copy without rehashing. */
   clone(): RecordTree;
-  /** All nodes as bytes, for {@link loadTree}. */
-  serialize(): Uint8Array;
 };
 
 /** Nodes by level, leaves first, without the empty ones at the end. */
 type Levels = readonly bigint[][];
-
-const MAGIC = utf8("QTREE\u0001");
-const NODE_BYTES = 32;
-const CHECKSUM_BYTES = 32;
 
 /** The root of an empty subtree at each level. */
 const emptyNodes: bigint[] = [0n];
@@ -67,41 +60,6 @@ function emptyNode(level: number): bigint {
 export function createTree({ depth = TREE_DEPTH }: TreeOptions = {}): RecordTree {
   if (!Number.isInteger(depth) || depth < 1 || depth > 10) throw new RangeError("a tree has 1 to 10 levels");
   return buildTree(Array.from({ length: depth + 1 }, () => []));
-}
-
-/**
- * Loads a tree from the output of `serialize`.
- *
- * @throws FatalError `TREE_DAMAGED`.
- */
-export function loadTree(bytes: Uint8Array): RecordTree {
-  const damaged = (why: string): never => {
-    throw new FatalError("TREE_DAMAGED", `The stored tree ${why}. Build it again from the records.`);
-  };
-
-  const headBytes = MAGIC.length + 5;
-  if (bytes.length < headBytes + CHECKSUM_BYTES || !equalBytes(bytes.subarray(0, MAGIC.length), MAGIC)) {
-    return damaged("isn't in this version's format");
-  }
-  const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
-  if (!equalBytes(sha256(body), bytes.subarray(body.length))) return damaged("doesn't match its checksum");
-
-  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
-  const depth = view.getUint8(MAGIC.length);
-  const counts = nodeCounts(view.getUint32(MAGIC.length + 1), depth);
-  const total = counts.reduce((sum, count) => sum + count, 0);
-  if (depth < 1 || depth > 10 || body.length !== headBytes + total * NODE_BYTES) return damaged("has the wrong length");
-
-  let offset = headBytes;
-  const levels = counts.map((count) =>
-    Array.from({ length: count }, () => {
-      let node = 0n;
-      for (let part = 0; part < NODE_BYTES; part += 8) node = (node << 64n) | view.getBigUint64(offset + part);
-      offset += NODE_BYTES;
-      return node < FIELD_MODULUS ? node : damaged("has a node that isn't a field element");
-    }),
-  );
-  return buildTree(levels);
 }
 
 /**
@@ -213,23 +171,6 @@ function buildTree(levels: Levels): RecordTree {
     clone: () => {
       settle();
       return buildTree(levels.map((nodes) => [...nodes]));
-    },
-    serialize: () => {
-      settle();
-      const nodes = levels.flat();
-      const body = new Uint8Array(MAGIC.length + 5 + nodes.length * NODE_BYTES);
-      body.set(MAGIC);
-      const view = new DataView(body.buffer);
-      view.setUint8(MAGIC.length, depth);
-      view.setUint32(MAGIC.length + 1, leaves.length);
-      let offset = MAGIC.length + 5;
-      for (const node of nodes) {
-        for (let part = 3; part >= 0; part--) {
-          view.setBigUint64(offset, (node >> BigInt(64 * part)) & 0xffff_ffff_ffff_ffffn);
-          offset += 8;
-        }
-      }
-      return concatBytes(body, sha256(body));
     },
   };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { checkChallengeDestination, drawChallenge, getChallengeAddress, partyOfChallenge } from "./challenge.ts";
+import { checkChallengeDestination, drawChallenge, getChallengeAddress } from "./challenge.ts";
 import { checkReceipt } from "./check-receipt.ts";
 import { receiptLink, returnedReceipt } from "./links.ts";
 import { mockQueryMarket } from "./mock/index.ts";
@@ -15,7 +15,7 @@ const back = "https://harbor.example/proof?visit=7";
 test("a challenge returns to its exact address only", async () => {
   const text = drawChallenge(party, { back: "https://Harbor.example:443/proof?visit=7", now: 1_790_000_000 });
   assert.match(text, /^For harbor\.example, returning to https:\/\/harbor\.example\/proof\?visit=7, 2026-.*Z, \w{32}$/);
-  assert.deepEqual([partyOfChallenge(text), getChallengeAddress(text)], [party, back]);
+  assert.equal(getChallengeAddress(text), back);
   checkChallengeDestination(text, back);
   for (const other of [
     "https://user.harbor.example/proof?visit=7",
@@ -76,7 +76,7 @@ test("a link that was redirected gets no signature, and a site can require its a
 });
 
 test("a challenge needs a name of up to 200 characters, and a time in seconds", async () => {
-  assert.equal(partyOfChallenge(drawChallenge("n".repeat(200))), "n".repeat(200));
+  assert.match(drawChallenge("n".repeat(200)), /^For n{200}, /);
   for (const name of [7, " ", "n".repeat(201)])
     await assertCode(() => drawChallenge(name as string), "CHALLENGE_INVALID");
   for (const now of [Date.now(), null])

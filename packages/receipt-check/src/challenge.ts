@@ -49,11 +49,6 @@ export function parseChallenge(text: string): Challenge | undefined {
   return party === undefined || drawnAt === undefined ? undefined : { party, back, drawnAt };
 }
 
-/** Returns the party that an untrusted {@link drawChallenge} phrase is for. Undefined for any other text. */
-export function partyOfChallenge(text: string): string | undefined {
-  return parseChallenge(text)?.party;
-}
-
 /** Returns the return address that an untrusted {@link drawChallenge} phrase is bound to, if any. */
 export function getChallengeAddress(text: string): string | undefined {
   return parseChallenge(text)?.back;

@@ -8,10 +8,10 @@ import {
   type JudgedReceipt,
 } from "./check-receipt.ts";
 import { describeSource } from "./receipt.ts";
-import { type CheckVerdict, judgeReceipt, type ReceiptFacts } from "./verdict.ts";
+import { judgeReceipt } from "./verdict.ts";
 
 /** The custom element's tag name. */
-export const RECEIPT_ELEMENT = "quorate-receipt";
+const RECEIPT_ELEMENT = "quorate-receipt";
 
 /** The event fired after a check. Its detail is a {@link CheckedReceipt}. */
 export const RECEIPT_CHECKED_EVENT = "quorate-receipt-checked";
@@ -44,37 +44,7 @@ declare module "react" {
 }
 
 /** The element's check function: {@link checkReceipt}, or one that runs it in a worker. */
-export type ReceiptChecker = (given: unknown, options: CheckReceiptOptions) => Promise<CheckedReceipt>;
-
-/**
- * Describes a verdict in one sentence.
- *
- * @deprecated Show the `sentence` that `checkReceipt` returns: it names everything that isn't known.
- */
-export function verdictSentence(verdict: CheckVerdict, answer?: boolean): string {
-  return verdict === "refused"
-    ? "The receipt is refused."
-    : judgeReceipt(inferFacts({ verdict, answer, steps: [] })).sentence;
-}
-
-/** What a verdict implies, for custom checkers that return no facts. */
-function inferFacts({
-  verdict,
-  answer = true,
-  steps,
-}: Pick<CheckedReceipt, "verdict" | "answer" | "steps">): ReceiptFacts {
-  if (verdict === "refused") return { refusal: steps.find(({ state }) => state === "refused")?.code ?? "" };
-  if (verdict === "unknown") return { chain: "unknown" };
-  const expected = verdict === "unspecified" ? "open" : "expected";
-  return {
-    answer,
-    chain: verdict === "unanchored" ? "not-asked" : "confirmed",
-    isProviderTrusted: verdict !== "untrusted",
-    question: expected,
-    person: expected,
-    hasIdDetails: true,
-  };
-}
+export type ReceiptChecker = (given: unknown, options: CheckReceiptOptions) => Promise<JudgedReceipt>;
 
 const marks = { passed: "✓", refused: "✗", unknown: "?", skipped: "–" } as const;
 const markWords = { passed: "passed", refused: "refused", unknown: "not known", skipped: "not checked" } as const;
@@ -115,8 +85,8 @@ export function defineReceiptElement(registry: CustomElementRegistry | undefined
 }
 
 /** Renders a check's result. */
-function show(checked: CheckedReceipt & Partial<JudgedReceipt>): readonly Node[] {
-  const facts = checked.facts ?? inferFacts(checked);
+function show(checked: JudgedReceipt): readonly Node[] {
+  const { facts } = checked;
   const judged = judgeReceipt(facts, checked.statement);
   const verdict = element("div", { className: `verdict ${judged.isYes ? "yes" : judged.verdict}` });
   if (judged.isYes && "keyRisk" in facts && facts.keyRisk !== undefined) verdict.classList.add("forgeable");

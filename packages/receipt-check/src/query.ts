@@ -105,7 +105,7 @@ export function openCipher(
  * @param name Names the value in the error, since the value may be secret.
  * @throws FatalError `RANDOM_OUT_OF_RANGE`.
  */
-export function assertBits(value: bigint, bits: bigint, name: string): bigint {
+function assertBits(value: bigint, bits: bigint, name: string): bigint {
   if (value >= 0n && value >> bits === 0n) return value;
   throw new FatalError("RANDOM_OUT_OF_RANGE", `${name} has more than ${bits} bits. Make it with this library.`, {
     details: { name },

@@ -237,21 +237,3 @@ async function catchUp(messages: MessageStore, streams: Streams, signal: AbortSi
     }
   }
 }
-
-/**
- * Runs a relay until the signal aborts.
- *
- * @param onListening Called with the URL once requests are accepted.
- */
-export async function runRelay(
-  options: StartRelayOptions,
-  signal: AbortSignal,
-  onListening?: (url: string) => void,
-): Promise<void> {
-  const relay = await startRelay(options);
-  onListening?.(relay.url);
-  if (!signal.aborted) {
-    await untilAborted(signal);
-  }
-  await relay.close();
-}

@@ -3,6 +3,7 @@
 export { FatalError, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
 export {
   type ErrorCode,
+  hasPrivateSignatures,
   markSignaturesPrivate,
   type ProgramResult,
   readProgramResult,

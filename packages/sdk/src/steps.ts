@@ -7,5 +7,5 @@ export { deriveRequesterSecrets } from "./requester/storage/derive-job-keys.ts";
 export type { RequesterKeyStore } from "./requester/storage/key-store.ts";
 export { readJobs } from "./requester/tracking/read-jobs.ts";
 export { buildHistory, type TrustedHistory } from "./trust/history.ts";
-export { parseTrustPolicy, TrustPolicy } from "./trust/policy.ts";
+export { parseTrustPolicy, type TrustPolicy } from "./trust/policy.ts";
 export { type Selection, selectOffers } from "./trust/select-offers.ts";

@@ -6,6 +6,7 @@ export { fileSendingStore } from "@quorate/core/node";
 export { convertGasCost } from "./coin-rate.ts";
 export { backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { checkpointWal } from "./database/checkpoint-wal.ts";
+export { decodeState, encodeState } from "./database/codec.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
 export { createChainCheck } from "./host/chain-check.ts";
 export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
@@ -28,7 +29,6 @@ export {
   type RateLimiter,
 } from "./http/limiters.ts";
 export { type ListeningServer, listenHttp } from "./http/listen.ts";
-export { decodeState, encodeState } from "./journal/codec.ts";
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";
 export { replaceSecretFile } from "./keystore/files.ts";
 export { copyKeystore, createKeystore, loadKeystore } from "./keystore/keystore.ts";

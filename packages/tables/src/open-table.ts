@@ -37,23 +37,6 @@ export type OpenTable = {
 };
 
 /**
- * Opens a table of any size, and detects its format.
- *
- * @param bytes Called more than once. Only a workbook or ballots are held in memory.
- * @throws TableProblem, also at the end of the rows if a line is in doubt. {@link inspectTable} lets you ask instead.
- */
-export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
-  const table = await inspectTable(bytes, options);
-  return {
-    ...table,
-    async *rows() {
-      yield* table.rows();
-      refuseRowDoubts(table);
-    },
-  };
-}
-
-/**
  * Refuses to guess about lines for a caller that knows only `doubts`. Those come first, since their answers may change
  * the lines.
  *
@@ -67,8 +50,9 @@ export function refuseRowDoubts({ doubts, rowDoubts: [doubt] }: OpenTable): void
 }
 
 /**
- * Opens a table like {@link openTable}, for a caller that resolves its `rowDoubts` too.
+ * Opens a table of any size, and detects its format. The caller has to resolve or refuse its `rowDoubts`.
  *
+ * @param bytes Called more than once. Only a workbook or ballots are held in memory.
  * @throws TableProblem
  */
 export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {

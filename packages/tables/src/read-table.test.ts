@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { openTable } from "./open-table.ts";
-import { readOfficeTable } from "./read-office-table.ts";
 import { interpretCells, readCells, readTable } from "./read-table.ts";
 import type { ReadOptions } from "./types.ts";
 
@@ -117,14 +115,10 @@ it("Japanese, Chinese and Korean text isn't taken for Greek or Russian, nor the 
   }
 });
 
-it("a line in doubt is refused for callers that know only the released doubts", async () => {
+it("a line in doubt is refused by readTable", async () => {
   const bytes = Buffer.from("name,amount\nAda,4\nBela,9\nTotal,20\n");
   const advice = /Is line 4 a total, or data\?.*`skipLines` or `keepLines`/;
   await assert.rejects(readTable(bytes), { code: "TABLE_UNREADABLE", message: advice });
-  await assert.rejects(readOfficeTable("pay.csv", bytes), { code: "TABLE_UNREADABLE", message: advice });
-  await assert.rejects(async () => {
-    for await (const _rows of (await openTable(() => [bytes], {})).rows());
-  }, advice);
   assert.equal((await readTable(bytes, { skipLines: [4] })).rows.length, 2);
   assert.equal((await readTable(bytes, { keepLines: [4] })).rows.length, 3);
   assert.equal(interpretCells(await readCells(bytes), {}).doubts[0]?.option, "lines");

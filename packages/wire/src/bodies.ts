@@ -5,13 +5,13 @@ import { address, base64, bytes32, cid, ecdsaSignature, line, uint } from "./int
 import { struct } from "./internal/struct.ts";
 
 /** Maximum size of a sealed offer, before base64. */
-export const MAX_SEALED_OFFER_BYTES: number = 12_288;
+const MAX_SEALED_OFFER_BYTES: number = 12_288;
 
 /** Maximum size of a sealed handover, before base64. */
 export const MAX_HANDOVER_BYTES: number = 20_480;
 
 /** Maximum blocks per delivery. */
-export const MAX_DELIVERY_CIDS: number = 256;
+const MAX_DELIVERY_CIDS: number = 256;
 
 /** Body of kind `request`: a requester asks for offers. */
 export type RequestBody = {

@@ -10,7 +10,7 @@ import {
   typedDigest,
   typedDomain,
 } from "@quorate/core/internal";
-import { isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
+import { isAddressEqual, keccak256, stringToBytes } from "viem";
 import * as z from "zod";
 import { bodySchemas, type EnvelopeBodies, type EnvelopeKind } from "./bodies.ts";
 import { parseWire, relayError } from "./errors.ts";
@@ -43,14 +43,6 @@ export type Envelope<K extends EnvelopeKind = EnvelopeKind> = {
 export type EnvelopeDraft<K extends EnvelopeKind = EnvelopeKind> = {
   [P in K]: Omit<Envelope<P>, "sender" | "signature">;
 }[K];
-
-/** Typed data as {@link EnvelopeSigner} receives it. */
-export type TypedDataToSign = {
-  readonly domain: TypedDataDomain;
-  readonly types: Record<string, readonly { readonly name: string; readonly type: string }[]>;
-  readonly primaryType: string;
-  readonly message: Record<string, unknown>;
-};
 
 /** A viem account, or any object with these two members. */
 export type EnvelopeSigner = {

@@ -6,7 +6,7 @@ import { address, describeIssues, line, uint } from "./internal/primitives.ts";
 import type { Profile } from "./profile.ts";
 
 /** The well-known path (RFC 8615) where a site lists its providers. */
-export const WELL_KNOWN_PATH = "/.well-known/quorate.json";
+const WELL_KNOWN_PATH = "/.well-known/quorate.json";
 
 /** Maximum size of that document. */
 const MAX_DOCUMENT_BYTES = 65_536;

@@ -11,7 +11,7 @@ import * as z from "zod";
 import { type EnvelopeSigner, isSignedBy } from "./envelope.ts";
 import { parseWire, relayError } from "./errors.ts";
 import { address, ecdsaSignature, httpUrl, line, uint96, unixTime } from "./internal/primitives.ts";
-import { statementTopic, typedStatement, verifyStatement } from "./internal/statement.ts";
+import { typedStatement, verifyStatement } from "./internal/statement.ts";
 import { MAX_PRESENCE_LIFETIME_S } from "./limits.ts";
 
 /** What a provider says about itself. Claims, except for what is proved elsewhere: see `verifyProfileUrl`. */
@@ -204,9 +204,6 @@ export async function verifyAgentProfile(profile: Profile, domain: MarketDomain)
   if (agent === undefined || others.length > 0 || lifetimeS <= 0 || lifetimeS > MAX_PRESENCE_LIFETIME_S) return false;
   return isSignedBy(profileDigest(profile, domain), profile.signature, agent);
 }
-
-/** The topic that every presence is signed with. */
-export const PRESENCE_TOPIC: Hex = statementTopic("presence");
 
 /**
  * Signs a presence heartbeat.

@@ -3,7 +3,6 @@ import { createPublicClient, type Hex, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 // Not through the package's index: a child that is started thirty times should load only what it needs.
 import { openDatabase } from "../../../packages/service/src/database/open.ts";
-import { createJournal } from "../../../packages/service/src/journal/journal.ts";
 import { createOutbox } from "../../../packages/service/src/outbox/outbox.ts";
 
 export type ChildTask = {
@@ -17,7 +16,7 @@ export type ChildTask = {
 
 /** Decides on the calls, hands them to the outbox, waits for their outcomes. The same before and after a kill. */
 export async function work(task: ChildTask): Promise<string[]> {
-  const db = openDatabase(task.path);
+  const db = openDatabase(task.path, { migrations: ["CREATE TABLE decision (key TEXT PRIMARY KEY)"] });
   let left = task.killAt?.occurrence ?? 0;
   const outbox = createOutbox({
     db,
@@ -31,22 +30,16 @@ export async function work(task: ChildTask): Promise<string[]> {
       if (left === 0) process.kill(process.pid, "SIGKILL");
     },
   });
-  // The journal decides once; the intent is part of the same transaction.
-  const journal = createJournal<readonly string[], string>(db, {
-    name: "decisions",
-    initial: [],
-    reduce: (list, key) => [...list, key],
-  });
+  // Each call is decided once, and its intent is part of the same transaction.
+  const decide = db.prepare("INSERT OR IGNORE INTO decision VALUES (?)");
   for (const call of task.calls) {
-    if (journal.state().includes(call.key)) continue;
     inTransaction(db, () => {
-      journal.append(call.key);
-      outbox.enqueue({ ...call, gas: BigInt(call.gas) });
+      if (decide.run(call.key).changes > 0) outbox.enqueue({ ...call, gas: BigInt(call.gas) });
     });
   }
   const abort = new AbortController();
   const running = outbox.run(abort.signal);
-  const results = await Promise.all(journal.state().map((key) => outbox.wait(key, AbortSignal.timeout(60_000))));
+  const results = await Promise.all(task.calls.map(({ key }) => outbox.wait(key, AbortSignal.timeout(60_000))));
   abort.abort();
   await running;
   db.close();

@@ -2,15 +2,7 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import {
-  moveToPostgres,
-  moveToSqlite,
-  openFolder,
-  readLink,
-  type StorageLayout,
-  shareDatabase,
-  whileLeading,
-} from "@quorate/cluster/internal";
+import { moveToPostgres, moveToSqlite, openFolder, type StorageLayout, whileLeading } from "@quorate/cluster/internal";
 import { silentLogger as logger, untilAborted } from "@quorate/core/internal";
 import { inTransaction, openDatabase, type StateDatabase } from "@quorate/service/internal";
 import { dumpSqlite, seededRandom, until } from "@quorate/testkit";
@@ -49,10 +41,8 @@ async function machines(): Promise<{ url: string; first: string; second: string 
 }
 
 describe("data in PostgreSQL", () => {
-  it("matches a single SQLite file on every machine, whoever writes (seed 21)", async () => {
+  it("matches a single SQLite file on every machine, whoever leads (seed 21)", async () => {
     const { first, second } = await machines();
-    const share = (folder: string) => shareDatabase(folder, readLink(folder) ?? assert.fail(), { file, logger });
-    const copies = await Promise.all([first, second].map(share));
     const plain = openDatabase(join(newFolder(), file), { migrations });
     note(plain, "old");
     const { next } = seededRandom(21);
@@ -66,32 +56,32 @@ describe("data in PostgreSQL", () => {
       `INSERT INTO "order" VALUES (x'00', :n, :v) ON CONFLICT DO UPDATE SET b = b + 1`,
       `DELETE FROM "order" WHERE b = :n OR value = :v`,
     ];
+    const write = (db: StateDatabase, steps: readonly { text: string; n: bigint; v: (typeof values)[number] }[]) => {
+      const run = () => steps.map(({ text, ...bound }) => db.prepare(text).all(bound));
+      try {
+        return steps.length === 1 ? run() : inTransaction(db, run);
+      } catch (error) {
+        return (error as Error).message;
+      }
+    };
     try {
-      for (let round = 0; round < 150; round += 1) {
-        const steps = Array.from({ length: pick([1, 1, 4]) }, () => ({
-          text: pick(texts),
-          n: pick([1n, 2n, 3n, 4n, 5n]),
-          v: pick(values),
-        }));
-        const outcomes = [plain, pick(copies).db].map((db) => {
-          const run = () => steps.map(({ text, ...bound }) => db.prepare(text).all(bound));
-          try {
-            return steps.length === 1 ? run() : inTransaction(db, run);
-          } catch (error) {
-            return (error as Error).message;
+      for (const leader of [first, second, first, second, first])
+        inFolder(leader, (db) => {
+          for (let round = 0; round < 30; round += 1) {
+            const steps = Array.from({ length: pick([1, 1, 4]) }, () => ({
+              text: pick(texts),
+              n: pick([1n, 2n, 3n, 4n, 5n]),
+              v: pick(values),
+            }));
+            assert.deepEqual(write(db, steps), write(plain, steps));
           }
         });
-        assert.deepEqual(outcomes[1], outcomes[0]);
-        await Promise.resolve();
-      }
-      for (const copy of copies) await copy.refresh();
     } finally {
-      await Promise.all(copies.map((copy) => copy.close()));
       plain.close();
     }
     const third = newFolder();
     cpSync(join(first, "database.json"), join(third, "database.json"));
-    inFolder(third, () => {});
+    for (const folder of [second, third]) inFolder(folder, () => {});
     for (const folder of [first, second, third])
       assert.deepEqual(dumpSqlite(join(folder, file)), dumpSqlite(plain.path));
   });

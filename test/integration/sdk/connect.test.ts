@@ -187,13 +187,9 @@ describe("connect", () => {
     assert.deepEqual([certified, money - (await getMoney(quorate))], [["2026-02"], 2_750_000n]);
   });
 
-  it("takes the settlement fee by either name, and shows a missing balance in tokens", async (t) => {
+  it("takes the settlement fee in tokens, and shows a missing balance in tokens", async (t) => {
     const quorate = await open(t);
-    for (const fee of [{ settlementFee: "0.2" }, { carrierFee: "0.2" }])
-      assert.equal((await quorate.estimateJob({ ...job, ...fee })).options.carrierFee, 200_000n);
-    await assert.rejects(quorate.runJob({ ...job, settlementFee: "0.2", carrierFee: "0.1" }), {
-      code: "INVALID_OPTIONS",
-    });
+    assert.equal((await quorate.estimateJob({ ...job, settlementFee: "0.2" })).options.carrierFee, 200_000n);
 
     const depositing = deposit(quorate.client.client, { token: market.chain.token, amount: 10n ** 24n });
     await assert.rejects(depositing, { code: "TOKEN_BALANCE_TOO_LOW", message: /but 10{18} \w+ are needed/ });

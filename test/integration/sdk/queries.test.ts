@@ -6,7 +6,6 @@ import type { MarketClient } from "@quorate/sdk";
 import {
   authorizeAgent,
   getAccount,
-  readAnswer,
   readAnswerTo,
   readDataset,
   readQueryRecord,
@@ -188,8 +187,6 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
       await assertCode(readAnswerTo(queries.client(1), { ...which, key: k + 1n }), "ANSWER_KEY_WRONG");
       const other = { ...which, quote: { ...which.quote, asker: domain.provider } };
       await assertCode(readAnswerTo(queries.client(1), { ...other, key: k }), "QUOTE_NOT_OF_QUESTION");
-      const withoutQuote = { provider: domain.provider, query: BigInt(queryId), key: k };
-      await assertCode(readAnswer(queries.client(1), withoutQuote), "ANSWER_WITHOUT_QUOTE");
       await assertCode(asker.refund(queryId), "QUERY_ANSWERED");
       assert.equal(receipt.transaction, hash);
       assert.deepEqual(receipt.proof, [1n, 2n, 3n, 4n, 5n, 6n, 7n, 8n]);

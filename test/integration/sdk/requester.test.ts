@@ -25,7 +25,6 @@ import { getAccount, getJob, revealJob, verifyResult, withdraw } from "@quorate/
 import {
   buildHistory,
   deriveJobKeys,
-  deriveRequesterSecret,
   deriveRequesterSecrets,
   memoryKeyStore,
   type OpenedResult,
@@ -460,7 +459,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   });
 
   test("keys that come from the wallet open the job without the key store that made it", async () => {
-    const secret = await deriveRequesterSecret(chain.client(1));
+    const [secret] = await deriveRequesterSecrets(chain.client(1));
     const by = requesterOf(chain, relays, [], { secret });
     const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), nonce: 77n });
     const found = await deriveJobKeys(secret, job.request.nonce, chain.domain);
@@ -520,7 +519,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     for (const field of ["packageHash", "contentHash", "encryptionKey"] as const)
       assert.notEqual(first.request[field], second.request[field], field);
     assert.notEqual(first.record.packageKey, second.record.packageKey);
-    const secret = await deriveRequesterSecret(chain.client(1));
+    const [secret] = await deriveRequesterSecrets(chain.client(1));
     const machines = [0, 1].map(() => requesterOf(chain, relays, [], { secret }));
     const [home, work] = await Promise.all(
       machines.map((by) => by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), nonce: 5n })),

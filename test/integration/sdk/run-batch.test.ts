@@ -12,6 +12,7 @@ import {
   type BatchProposal,
   cancelJob,
   createJobClient,
+  gatherOffers,
   getMaxJobCost,
   getMaxRunCost,
   memoryRunStore,
@@ -19,7 +20,8 @@ import {
   runBatch,
   runJob,
 } from "@quorate/sdk/internal/jobs";
-import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
+import { makePackage, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
+import { packageTasks } from "@quorate/sdk/internal/tasks";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
@@ -258,24 +260,16 @@ describe("runBatch", { timeout: 600_000 }, () => {
     assert.equal((await runBatch(createJobClient({ ...client, trustPolicy }), parameters)).checked, 2);
   });
 
-  it("takes over an interrupted requester.map, without paying again or raising its total", async (t) => {
+  it("takes over the jobs that a folder of job map names, without paying again or raising its total", async (t) => {
     const { client, parameters, countOpened } = await setUp(t, 3, ["a", "b", "c"]);
+    const { options } = parameters;
     const jobs: Record<number, Hex> = {};
-    const stop = new AbortController();
-    const onJob = (number: number, jobId: Hex): void => {
-      jobs[number] = jobId;
-      if (number === 1) stop.abort(new Error("killed"));
-    };
-    const { tasks } = parameters;
-    // The two have different defaults for this, and an unpaid request on other terms is replaced.
-    const options = { ...parameters.options, setVotes: false };
-    const mapping = client.requester.map(
-      { ...parameters.package, tasks, perJob: 1, wishes: options },
-      { atOnce: 1, onJob, signal: stop.signal },
-    );
-    await assert.rejects(async () => {
-      for await (const { error } of mapping) assert.ifError(error);
-    }, /killed/);
+    for (const [number, task] of parameters.tasks.slice(0, 2).entries()) {
+      const prepared = makePackage(packageTasks(parameters.package, [task]));
+      jobs[number] = (await client.requester.requestJob({ prepared, wishes: options })).jobId;
+    }
+    const paid = jobs[0] ?? assert.fail();
+    await client.requester.openJob(paid, (await gatherOffers(client, paid)).selection);
     const batch = await runBatch(
       client,
       { ...parameters, options, earlier: { jobs, lost: 7n } },

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import type { CheckedReceipt, CheckVerdict, ReceiptElement } from "@quorate/receipt-check/internal";
+import type { CheckVerdict, JudgedReceipt, ReceiptElement } from "@quorate/receipt-check/internal";
 import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
@@ -70,7 +70,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
         const { element, life } = window as unknown as Scope;
         element.checker = async (given) => {
           life.checks.push(given);
-          return found as unknown as CheckedReceipt;
+          return found as unknown as JudgedReceipt;
         };
       },
       {
@@ -78,6 +78,14 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
         answer,
         isYes: verdict === "accepted" && answer,
         statement: "income is at least 100,000 EUR",
+        facts: {
+          answer,
+          chain: { unanchored: "not-asked", unknown: "unknown" }[verdict as string] ?? "confirmed",
+          isProviderTrusted: verdict !== "untrusted",
+          question: verdict === "unspecified" ? "open" : "expected",
+          person: verdict === "unspecified" ? "open" : "expected",
+          hasIdDetails: true,
+        },
         askerPresent: false,
         steps: [],
         signals: [],

@@ -6,8 +6,9 @@ import { memoryStore } from "../memory-store.ts";
 import { viemBlockSource } from "../sources/viem-source.ts";
 import { fakeTime, filter } from "../testing/fake-chain.ts";
 import { RpcChain } from "../testing/rpc-chain.ts";
+import { ChainWatch } from "./chain-watch.ts";
 import { createFollower } from "./follower.ts";
-import type { FollowerOptions, FollowerPace } from "./options.ts";
+import type { FollowerOptions } from "./options.ts";
 
 function follow(chain: RpcChain, options: Partial<FollowerOptions<undefined>> = {}) {
   const logger = recordingLogger();
@@ -36,17 +37,13 @@ function follow(chain: RpcChain, options: Partial<FollowerOptions<undefined>> = 
   return { sync, listLogged };
 }
 
-test("keeps its finality in time when blocks become faster, looks back further, and says so once", async () => {
+test("keeps its finality in time when blocks become faster, looks back further, and says so once", async (t) => {
+  const getPace = t.mock.method(ChainWatch.prototype, "getPace");
   const chain = new RpcChain(10);
   chain.mine(40, 2_000);
-  let pace: FollowerPace | undefined;
-  const readFrom = (_head: number, _range: number, current: FollowerPace): number => {
-    pace = current;
-    return 0;
-  };
-  const { sync, listLogged } = follow(chain, { readFrom });
+  const { sync, listLogged } = follow(chain);
   assert.deepEqual(await sync(), { finalDepth: 3, finalAge: 6, blockMs: 2_000, codes: [] });
-  assert.deepEqual(pace, { blockMs: 2_000, tipBlocks: 15 });
+  assert.deepEqual(getPace.mock.calls.at(-1)?.result, { blockMs: 2_000, tipBlocks: 15 });
   chain.mine(15, 400);
   assert.equal((await sync()).finalAge, 6, "finality doesn't wait for a measurement");
   for (let minute = 0; minute < 2; minute += 1) {
@@ -54,7 +51,7 @@ test("keeps its finality in time when blocks become faster, looks back further, 
     const { finalAge, blockMs, codes } = await sync();
     assert.deepEqual([finalAge, blockMs, codes], [6, 400, ["block-time", "short-wait"]]);
   }
-  assert.deepEqual(pace, { blockMs: 400, tipBlocks: 75 });
+  assert.deepEqual(getPace.mock.calls.at(-1)?.result, { blockMs: 400, tipBlocks: 75 });
   assert.equal(listLogged().length, 2);
   assert.match(listLogged()[0] ?? "", /OP Mainnet makes a block every 0.4 s, not every 2 s/);
 });

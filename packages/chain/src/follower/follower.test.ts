@@ -595,7 +595,7 @@ test("recovers logs omitted from a range from another endpoint, without bloom fi
   for (const { logs } of deep) for (const { transactionHash } of logs) assert.ok(found.includes(transactionHash));
 });
 
-test("reads only final blocks while idle, and skips blocks before readFrom", async () => {
+test("reads only final blocks while idle", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 1_000 }, () => 1));
   const source = fakeSource(chain, "a");
@@ -605,7 +605,7 @@ test("reads only final blocks while idle, and skips blocks before readFrom", asy
     sparse: true,
     tipBlocks: 3,
     isCalm: () => isCalm,
-    readFrom: (head) => head - 10,
+    fromBlock: 990,
     onBatch: ({ blocks }) => {
       seen.push(...blocks.filter(({ logs }) => logs.length > 0).map(({ number }) => number));
     },

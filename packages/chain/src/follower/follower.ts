@@ -265,14 +265,13 @@ class ChainFollower<T> implements Follower {
     const agreed = await this.#readHead(signal);
     const finalized = await this.#finalized(agreed, signal);
 
-    const { sparse, isCalm, readFrom } = this.#options;
+    const { sparse, isCalm } = this.#options;
     this.#watch.observe(agreed.head);
     const pace = this.#watch.getPace();
     await this.#checkGap(this.#state, agreed, signal);
 
-    const fixedReadFrom = sparse ? await readFrom(agreed.head.number, getLogRange(agreed), pace) : 0;
     // What a gap's plan needs can change with every batch.
-    const getReadFrom = (): number => Math.max(fixedReadFrom, this.#gaps?.getReadFrom(this.#state?.tail.at(-1)) ?? 0);
+    const getReadFrom = (): number => this.#gaps?.getReadFrom(this.#state?.tail.at(-1)) ?? 0;
     let input: FollowInput = {
       type: "head",
       head: agreed.head,

@@ -85,13 +85,6 @@ export type FollowerOptions<T> = {
    * the gap is delivered, and the follower then skips whatever its plan doesn't ask for or can't be read.
    */
   readonly resync?: Resync | undefined;
-  /**
-   * Called and awaited on each poll in sparse mode, with the head's number and the block range of one log request.
-   * Returns the first block whose logs are needed. Unread blocks before it are skipped.
-   *
-   * @deprecated Use `resync`, which also handles pruned logs.
-   */
-  readonly readFrom?: (head: number, logRange: number, pace: FollowerPace) => number | Promise<number>;
   /** On how many polls sources without receipts must report "no logs" for a matching bloom filter. Default: 5. */
   readonly patience?: number;
   readonly clock?: Clock;
@@ -134,7 +127,6 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
     isCalm: () => false,
     calmPollIntervalMs: () => 60_000,
     resync: undefined,
-    readFrom: () => 0,
     patience: 5,
     clock: systemClock,
     logger: silentLogger,

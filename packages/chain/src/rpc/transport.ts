@@ -3,9 +3,9 @@
 import { getServerHealth, type Logger, type NodeLimits, ServerHealth, silentLogger } from "@quorate/core/internal";
 import { createPublicClient, createTransport, http, type PublicClient, type Transport } from "viem";
 import { isEndpointAnswer } from "../rpc-errors.ts";
+import { type CallLimiter, createCallLimiter, getKnownLogRange } from "../sources/call-limiter.ts";
 import { parseRpcLimitError } from "../sources/limit-errors.ts";
 import { getHost } from "../sources/limits.ts";
-import { type CallLimiter, createCallLimiter, getKnownLogRange } from "../sources/node-transport.ts";
 import { type Endpoint, isFailing, type RpcCall } from "./endpoint.ts";
 import { mayWaitBriefly, sendWithFailover } from "./failover.ts";
 import { redactError } from "./redact.ts";

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startLimitedNode } from "@quorate/testkit";
 import { HttpRequestError } from "viem";
+import { rpcTransport } from "../index.ts";
 import { createLogReader, type LogReader, type LogSearch } from "./log-reader.ts";
-import { nodeTransport } from "./node-transport.ts";
 import { getRateLimiter } from "./rate-limiter.ts";
 import { viemBlockSource } from "./viem-source.ts";
 
@@ -99,7 +99,7 @@ test("a range that is refused with HTTP 413 shrinks, and batching stays on", asy
     const node = await startLimitedNode(rules, async (method) => (method === "eth_getLogs" ? [] : "0xffff"));
     t.after(() => node.close());
 
-    const { request } = nodeTransport(node.url, { retryCount: 0 })({});
+    const { request } = rpcTransport([node.url])({});
     await assert.rejects(request({ method: "eth_getLogs", params: [{ fromBlock: "0x0", toBlock: "0xffff" }] }), /413/);
     assert.equal(await getRateLimiter(node.url).take(async (isUnbatched) => isUnbatched), false);
 

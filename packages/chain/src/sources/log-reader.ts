@@ -1,6 +1,6 @@
 import { listCauses } from "../rpc-errors.ts";
+import type { KnownLogRange } from "./call-limiter.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
-import type { KnownLogRange } from "./node-transport.ts";
 import { createPageSize, growPageSize, shrinkPageSize } from "./page-size.ts";
 
 /** A range of blocks that includes both ends. */

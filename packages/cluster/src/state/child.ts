@@ -11,14 +11,13 @@ const toFailure = ({ code, message }: Failure): Failure => ({ code, message });
 const fail = (error: Failure): void => notify(toFailure(error));
 
 const connecting = connectSession(url, { application_name: "quorate" }).then(async (client) => {
-  client.on("error", fail).on("notification", ({ processId }) => processId !== own && notify("notified"));
+  client.on("error", fail);
   // Override the server's defaults: commits must be durable, and a client that freezes in a transaction must time out.
-  const { rows } = await client.query(
-    `SELECT pg_backend_pid() AS pid, set_config('idle_in_transaction_session_timeout', $1, false),
+  await client.query(
+    `SELECT set_config('idle_in_transaction_session_timeout', $1, false),
       set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), false)`,
     [String(leaseMs)],
   );
-  const own: number = rows[0].pid;
   return client;
 });
 let last: Promise<unknown> = connecting.then(() => notify("connected"), fail);

@@ -40,7 +40,7 @@ export type LeaderWork = (folder: StateFolder, signal: AbortSignal, startHealth:
 /** Delay between a standby's attempts to become the leader. */
 const STANDBY_MS = 500;
 /** Delay before reconnecting to the database. */
-export const RECONNECT_MS = 2_000;
+const RECONNECT_MS = 2_000;
 
 function createStateFolder(path: string, member?: Member): StateFolder {
   const opened: StateDatabase[] = [];

@@ -17,7 +17,6 @@ export class Member {
   readonly session: Session;
   readonly #link: Link;
   readonly #stores = new Map<string, number>();
-  #leads = false;
 
   constructor(link: Link, options: SessionOptions = {}) {
     this.#link = link;
@@ -35,15 +34,9 @@ export class Member {
 
   /** Becomes the leader, unless there is a live one. */
   tryLead({ evenIfBehind = false }: { readonly evenIfBehind?: boolean | undefined } = {}): boolean {
-    if (!this.#tryLock("pg_try_advisory_lock", evenIfBehind)) return false;
-    this.#leads = true;
+    if (!this.#tryLock(evenIfBehind)) return false;
     this.session.query("UPDATE quorate.store SET leader = $1 WHERE folder = $2", [this.session.id, this.#link.id]);
     return true;
-  }
-
-  /** Joins as one of several writers, unless there is a leader. */
-  tryShare(): boolean {
-    return this.#tryLock("pg_try_advisory_lock_shared");
   }
 
   /** Names of the database files. */
@@ -58,7 +51,7 @@ export class Member {
 
   store(file: string): Store {
     if (!this.#stores.has(file) && !this.files().includes(file)) throw this.#missing();
-    return { session: this.session, id: this.#stores.get(file) as number, leads: this.#leads };
+    return { session: this.session, id: this.#stores.get(file) as number };
   }
 
   /** The error for a process that didn't get the lock. */
@@ -70,7 +63,7 @@ export class Member {
     );
   }
 
-  #tryLock(take: string, evenIfBehind = false): boolean {
+  #tryLock(evenIfBehind: boolean): boolean {
     const folder = this.find();
     if (folder === undefined) throw this.#missing();
     if (folder.takenBy !== null)
@@ -88,7 +81,7 @@ export class Member {
          AND wait_event_type = 'Client' AND state_change < now() - make_interval(secs => $3)`,
       [LOCK_NAMESPACE, folder.lock, this.#link.failoverSeconds],
     );
-    return this.session.query(`SELECT WHERE ${take}($1, $2)`, [LOCK_NAMESPACE, folder.lock]).length > 0;
+    return this.session.query(`SELECT WHERE pg_try_advisory_lock($1, $2)`, [LOCK_NAMESPACE, folder.lock]).length > 0;
   }
 
   #missing(): FatalError {

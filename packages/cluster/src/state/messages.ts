@@ -17,4 +17,4 @@ export type Reply =
   | { readonly rows: readonly unknown[]; readonly isInTransaction: boolean }
   | { readonly failure: Failure };
 /** An unsolicited message from the thread. */
-export type Notice = "connected" | "notified" | Failure;
+export type Notice = "connected" | Failure;

@@ -14,8 +14,6 @@ const CLOSE_MS = 2_000;
 export type SessionOptions = {
   /** Given by a server. Its first element is set to 1 while a query blocks. */
   readonly waiting?: Int32Array;
-  /** Called when another session notifies a channel that this one listens to. */
-  readonly onNotified?: () => void;
 };
 
 /**
@@ -39,7 +37,7 @@ export class Session {
   #isConnected = false;
   #isInTransaction = false;
 
-  constructor(url: string, leaseMs: number, { waiting, onNotified }: SessionOptions = {}) {
+  constructor(url: string, leaseMs: number, { waiting }: SessionOptions = {}) {
     const { port1, port2 } = new MessageChannel();
     const workerData: ThreadSettings = { url, leaseMs, port: port2, replied: this.#replied };
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -61,8 +59,7 @@ export class Session {
       if (notice === "connected") {
         this.#isConnected = true;
         resolve();
-      } else if (notice === "notified") onNotified?.();
-      else this.abandon(notice);
+      } else this.abandon(notice);
     });
     // Defer the abort: listeners may use the database, which is in the middle of a transaction.
     this.#end.signal.addEventListener("abort", () => {

@@ -5,7 +5,7 @@ import type { Session } from "./session.ts";
 import type { Frame, Position, Row } from "./tables.ts";
 
 /** A database file's counterpart in PostgreSQL. */
-export type Store = { readonly session: Session; readonly id: number; readonly leads: boolean };
+export type Store = { readonly session: Session; readonly id: number };
 
 /** The difference between two commits. */
 export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> };
@@ -19,11 +19,9 @@ const PRUNE_ROWS = 5_000;
 /** Tombstones are kept for at least this many commits, and at most twice as many. */
 const KEPT_COMMITS = 5_000;
 
-/** Reads the newest commit. `FOR UPDATE` blocks other writers until the transaction ends. */
-export function readHead({ session, id }: Store, lock: "" | "FOR UPDATE" = ""): Position {
-  const [head] = session.query<Position>(`SELECT version::float8, stamp FROM quorate.store WHERE id = $1 ${lock}`, [
-    id,
-  ]);
+/** Reads the newest commit. */
+export function readHead({ session, id }: Store): Position {
+  const [head] = session.query<Position>("SELECT version::float8, stamp FROM quorate.store WHERE id = $1", [id]);
   if (head === undefined) throw session.abandon({ message: "the data was moved away" });
   return head;
 }
@@ -87,7 +85,7 @@ const PUT_ROWS = `INSERT INTO quorate.row
  * @param begin Ensures that a transaction is open. Most commits are a single statement and need none.
  */
 export function writeCommit(store: Store, from: Position, change: Change, begin: () => void): Position {
-  const { session, id, leads } = store;
+  const { session, id } = store;
   const { frame, isWhole } = change;
   const next = { version: from.version + 1, stamp: session.id };
   const batches = toBatches(change.rows);
@@ -95,25 +93,15 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
   let further = batches.next().value;
   const isTidying = next.version % KEPT_COMMITS === 0;
   if (isWhole || isTidying || further !== undefined) begin();
-  // A standby polls. Only the deprecated `shareDatabase` listens.
   const moved = session.query(
     `WITH moved AS (
        UPDATE quorate.store SET version = $2, stamp = $4, layout = coalesce($5, layout), counters = $6
-       WHERE id = $1 AND version = $2::bigint - 1 AND stamp IS NOT DISTINCT FROM $7 AND (NOT $8 OR leader = $4)
+       WHERE id = $1 AND version = $2::bigint - 1 AND stamp IS NOT DISTINCT FROM $7 AND leader = $4
        RETURNING id, version, stamp
      ), put AS (${PUT_ROWS})
      INSERT INTO quorate.writer SELECT * FROM moved ON CONFLICT (store, stamp) DO UPDATE SET version = $2
-     RETURNING ${leads ? "store" : "pg_notify('quorate_store_' || store, '')"}`,
-    [
-      id,
-      next.version,
-      JSON.stringify(first),
-      next.stamp,
-      isWhole ? frame.layout : null,
-      frame.counters,
-      from.stamp,
-      leads,
-    ],
+     RETURNING store`,
+    [id, next.version, JSON.stringify(first), next.stamp, isWhole ? frame.layout : null, frame.counters, from.stamp],
   );
   if (moved.length === 0) throw session.abandon({ message: "another process has taken over" });
   for (; further !== undefined; further = batches.next().value)

@@ -14,8 +14,7 @@ const ONLY_PRAGMAS = /^(\s*PRAGMA\s(?!\s*user_version\s*=)[^;]*(;\s*|$))+$/i;
 /**
  * A SQLite replica of a store in PostgreSQL. Queries run locally. A transaction first commits its changed rows to
  * PostgreSQL, and fails if it can't, so a successor knows everything that this process has acted on.
- *
- * A store with a leader has one writer. Under the deprecated `shareDatabase`, writers take turns and catch up first.
+ * Only the leader writes.
  */
 export class WorkingCopy extends StateDatabase {
   /** Called after other processes' changes were applied. */
@@ -66,7 +65,7 @@ export class WorkingCopy extends StateDatabase {
   }
 
   override exec(sql: string): void {
-    if (BEGIN.test(sql)) this.#begin();
+    if (BEGIN.test(sql)) super.exec("BEGIN IMMEDIATE");
     else if (COMMIT.test(sql)) this.#commit();
     else if (ONLY_PRAGMAS.test(sql)) super.exec(sql);
     else this.#transacted(() => super.exec(sql));
@@ -85,16 +84,6 @@ export class WorkingCopy extends StateDatabase {
 
   #transacted<R>(work: () => R): R {
     return this.isTransaction ? work() : inTransaction(this, work);
-  }
-
-  #begin(): void {
-    if (!this.isTransaction && !this.#store().leads) {
-      // However the transaction ends, it's over by then: SQLite may roll back without being told.
-      queueMicrotask(() => this.#release());
-      const store = this.#hold();
-      this.#follow(store, readHead(store, "FOR UPDATE"));
-    }
-    super.exec("BEGIN IMMEDIATE");
   }
 
   #commit(): void {

@@ -95,7 +95,7 @@ export async function syncDirectory(path: string): Promise<void> {
  * @param from The new content.
  * @param to The file to replace.
  */
-export function replaceFileSync(from: string, to: string): void {
+function replaceFileSync(from: string, to: string): void {
   for (let attempt = 0; ; attempt++) {
     try {
       renameSync(from, to);

@@ -9,7 +9,7 @@ export type Failure = {
 };
 
 /** Size of an encoded failure. */
-export const FAILURE_BYTES = 5;
+const FAILURE_BYTES = 5;
 
 const causes: readonly number[] = Object.values(FailureCause);
 
@@ -35,20 +35,6 @@ export function encodeFailure(failure: Failure): Uint8Array {
   bytes[0] = failure.cause;
   new DataView(bytes.buffer).setUint32(1, failure.exitCode);
   return bytes;
-}
-
-/**
- * Decodes the untrusted result of a `Failed` outcome.
- *
- * @throws FatalError `FAILURE_MALFORMED`.
- */
-export function decodeFailure(bytes: Uint8Array): Failure {
-  if (bytes.length !== FAILURE_BYTES) return malformed();
-  const failure = {
-    cause: bytes[0] as FailureCause,
-    exitCode: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(1),
-  };
-  return isFailure(failure) ? failure : malformed();
 }
 
 function malformed(): never {

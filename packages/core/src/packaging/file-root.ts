@@ -6,7 +6,7 @@ import { FatalError } from "../errors.ts";
 import { MAX_BLOCK_BYTES, RAW_CODEC, verifyBlock } from "./block.ts";
 
 /** Maximum leaves per file: 128 MiB plus tags. That's below IPFS's 174 links per node, so one root holds them all. */
-export const MAX_LEAVES = 129;
+const MAX_LEAVES = 129;
 /** Maximum size of a root block. */
 const MAX_ROOT_BYTES = 16_384;
 

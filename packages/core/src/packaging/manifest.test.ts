@@ -3,14 +3,7 @@ import { test } from "node:test";
 import { assertCode, buildManifest } from "@quorate/testkit";
 import { keccak256 } from "viem";
 import { utf8 } from "../bytes.ts";
-import {
-  fuelFor,
-  hashRequirements,
-  isSafeFileName,
-  parseManifest,
-  parseRequirements,
-  requirementsOf,
-} from "./manifest.ts";
+import { fuelFor, hashRequirements, isSafeFileName, parseManifest, requirementsOf } from "./manifest.ts";
 
 test("a manifest round-trips", () => {
   const manifest = buildManifest({ args: ["-v", "ü"], env: { LANG: "C" }, stdin: "data/in.csv" });
@@ -41,7 +34,6 @@ for (const [name, changes] of bad) {
 test("requirements hide program, arguments and data", () => {
   const requirements = requirementsOf(buildManifest({ args: ["secret"] }));
   assert.deepEqual(Object.keys(requirements).sort(), ["engine", "limits", "version"]);
-  assert.deepEqual(parseRequirements(requirements), requirements);
 });
 
 test("the requirements hash is over canonical JSON", () => {
@@ -49,10 +41,6 @@ test("the requirements hash is over canonical JSON", () => {
   const text =
     '{"engine":{"name":"quickjs","version":"0.32.0"},"limits":{"fuel":1000000000,"memoryBytes":33554432,"outputBytes":65536,"wallTimeMs":10000},"version":1}';
   assert.equal(hashRequirements({ limits, version, engine }), keccak256(utf8(text)));
-});
-
-test("rejects malformed requirements", async () => {
-  await assertCode(() => parseRequirements({ version: 1 }), "REQUIREMENTS_MALFORMED");
 });
 
 test("derives fuel from the time limit, at 100 billion units a minute", () => {

@@ -99,7 +99,7 @@ export const MAX_MEMORY_BYTES: number = 2 ** 32;
 /** Maximum output limit. */
 export const MAX_OUTPUT_BYTES: number = 2 ** 26;
 /** Maximum total size of a manifest's shared files, the same as for a package. */
-export const MAX_SHARED_BYTES: number = 2 ** 27;
+const MAX_SHARED_BYTES: number = 2 ** 27;
 /** Maximum time limit: seven days. */
 export const MAX_WALL_TIME_MS = 604_800_000;
 
@@ -161,7 +161,7 @@ export const requirementsSchema: z.ZodType<Requirements> = z.strictObject({
 });
 
 /** Schema of {@link Manifest}. It rejects unknown fields. */
-export const manifestSchema: z.ZodType<Manifest> = z
+const manifestSchema: z.ZodType<Manifest> = z
   .strictObject({
     version: z.literal(1),
     engine: engineSchema,
@@ -189,15 +189,6 @@ export const manifestSchema: z.ZodType<Manifest> = z
  */
 export function parseManifest(value: unknown): Manifest {
   return parse(manifestSchema, value, "MANIFEST_MALFORMED", "manifest");
-}
-
-/**
- * Parses untrusted requirements.
- *
- * @throws FatalError `REQUIREMENTS_MALFORMED`, naming the invalid fields.
- */
-export function parseRequirements(value: unknown): Requirements {
-  return parse(requirementsSchema, value, "REQUIREMENTS_MALFORMED", "requirements");
 }
 
 function parse<T>(schema: z.ZodType<T>, value: unknown, code: string, what: string): T {

@@ -22,7 +22,7 @@ const TAG_BYTES = 16;
 /** Plaintext of a full leaf: with its tag the leaf has exactly 1 MiB. */
 const LEAF_PLAINTEXT_BYTES = MAX_BLOCK_BYTES - TAG_BYTES;
 /** Minimum size of a padded package, in bytes. */
-export const MIN_PACKAGE_CLASS = 4_096;
+const MIN_PACKAGE_CLASS = 4_096;
 const LEAF_LABEL = utf8("quorate/leaf/v1");
 
 /** An encrypted package, ready for any IPFS store. */

@@ -16,7 +16,7 @@ export const MAX_PACKAGE_BYTES: number = 2 ** 27 - 8;
 /** Maximum files per package. */
 export const MAX_FILES = 1_024;
 /** Maximum size of an encoded manifest. */
-export const MAX_MANIFEST_BYTES = 65_536;
+const MAX_MANIFEST_BYTES = 65_536;
 
 const MAGIC = utf8("QRTPKG\x01\n");
 

@@ -2,7 +2,7 @@
 export const MAX_AMOUNT: bigint = (1n << 96n) - 1n;
 
 /** 100% in basis points. */
-export const BPS: bigint = 10_000n;
+const BPS: bigint = 10_000n;
 
 /** Takes `bps` basis points of an amount, rounding down like the contract. */
 export function shareOf(amount: bigint, bps: number): bigint {

@@ -47,8 +47,6 @@ export type StandingChange = {
    * burned.
    */
   readonly burns?: true;
-  /** @deprecated Never set. Later faults in a probation burn immediately: see `burns`. */
-  readonly condemned?: number;
 };
 
 /** Applies a verdict to a standing, by rules T1–T7 of docs/protocol/lifecycle.md. */

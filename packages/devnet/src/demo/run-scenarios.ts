@@ -8,7 +8,7 @@ import { BOND, dollars } from "../organizations.ts";
 import { reconcileMarket } from "../reconcile.ts";
 import type { RequesterEvent } from "../requester-events.ts";
 import { closeAuction, followAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
-import { createDemoClock, type DemoClock } from "./demo-clock.ts";
+import type { DemoClock } from "./demo-clock.ts";
 import { expect } from "./expect.ts";
 import type { Narrator } from "./narrator.ts";
 import { formatMoney } from "./narrator.ts";
@@ -33,12 +33,6 @@ const POLL_MS = 500;
  * @returns A summary that an independent observer read from the chain.
  * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
-export function runScenarios(market: LocalMarket, narrator: Narrator, signal: AbortSignal): Promise<ScenariosSummary> {
-  const clock = createDemoClock(market.client);
-  return clock.track(runJobScenarios(market, clock, narrator, signal));
-}
-
-/** Like {@link runScenarios}, on a clock that other scenarios share. */
 export async function runJobScenarios(
   market: LocalMarket,
   clock: DemoClock,

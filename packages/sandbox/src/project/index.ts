@@ -8,7 +8,5 @@ export type {
   CodeFile,
   Content,
   JavaScriptFile,
-  JavaScriptProject,
   Project,
-  PythonProject,
 } from "./types.ts";

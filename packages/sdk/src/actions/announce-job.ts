@@ -1,13 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link announceJob}. */
 export type AnnounceJobParameters = WriteOptions & {
@@ -15,14 +9,8 @@ export type AnnounceJobParameters = WriteOptions & {
   readonly request: Request;
 };
 
-/** Return type of {@link announceJob}. */
-export type AnnounceJobReturnType = WriteResult;
-
-/** Errors that {@link announceJob} can throw. */
-export type AnnounceJobErrorType = WriteError;
-
 /** Encodes the call that {@link announceJob} sends, without sending it. */
-export const encodeAnnounceJob: Encode<AnnounceJobParameters> = createEncoder(jobMarketAbi, "announce");
+const encodeAnnounceJob: Encode<AnnounceJobParameters> = createEncoder(jobMarketAbi, "announce");
 
 /**
  * Publishes a job request as an on-chain event. Providers fetch its requirements from a relay by their hash. It costs

@@ -1,13 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core/internal";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /**
  * A Groth16 proof as the contract takes it: a (2 words), b (4) and c (2), in the order of snarkjs's Solidity calldata.
@@ -27,12 +21,6 @@ export type ProvedAnswer = {
 
 /** Parameters of {@link answer}. */
 export type AnswerParameters = WriteOptions & ProvedAnswer;
-
-/** Return type of {@link answer}. */
-export type AnswerReturnType = WriteResult;
-
-/** Errors that {@link answer} can throw. */
-export type AnswerErrorType = WriteError;
 
 /** Encodes the call that {@link answer} sends, without sending it. */
 export const encodeAnswer: Encode<AnswerParameters> = createEncoder(queryMarketAbi, "answer");

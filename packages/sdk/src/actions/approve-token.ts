@@ -1,5 +1,5 @@
 import { type Address, erc20Abi } from "viem";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
 import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link approveToken}. */
@@ -8,12 +8,6 @@ export type ApproveTokenParameters = WriteOptions & {
   /** The allowance in base units. Approve only what the next deposit needs. */
   readonly amount: bigint;
 };
-
-/** Return type of {@link approveToken}. */
-export type ApproveTokenReturnType = WriteResult;
-
-/** Errors that {@link approveToken} can throw. */
-export type ApproveTokenErrorType = { readonly code: WriteErrorCode };
 
 const encodeApprove = createEncoder(erc20Abi, "approve");
 

@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import { encodeMulticall } from "../internal/sending/encode-multicall.ts";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 import { encodeSetAgentReserve } from "./set-agent-reserve.ts";
 
 /** Parameters of {@link authorizeAgent}. */
@@ -26,12 +20,6 @@ export type AuthorizeAgentParameters = WriteOptions & {
   /** Also sets the agent's reserve in the same transaction (see `setAgentReserve`). Default: unchanged. */
   readonly reserve?: bigint;
 };
-
-/** Return type of {@link authorizeAgent}. */
-export type AuthorizeAgentReturnType = WriteResult;
-
-/** Errors that {@link authorizeAgent} can throw. */
-export type AuthorizeAgentErrorType = WriteError;
 
 const encodeAuthorize = createEncoder(jobMarketAbi, "authorize");
 

@@ -3,7 +3,6 @@ import type { Request, SignedOffer } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { offerFaultName, type RefusedOffer } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link checkOffers}. */
 export type CheckOffersParameters = {
@@ -17,14 +16,9 @@ export type CheckOffersParameters = {
 /** The offers that `open` would reject right now. Empty if all are valid. */
 export type CheckOffersReturnType = readonly RefusedOffer[];
 
-/** Errors that {@link checkOffers} can throw, including the revert for a request that no offers could open. */
-export type CheckOffersErrorType = ReadErrorType;
-
 /**
  * Asks the market which of a panel's offers it would reject right now. It checks signatures, expiry, price, roles,
  * duplicates, available balances, bonds, probation and agent limits, but not whether the requester can pay.
- *
- * @throws A {@link CheckOffersErrorType}.
  */
 export async function checkOffers(
   client: MarketClient,

@@ -1,13 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link claimQuarantine}. */
 export type ClaimQuarantineParameters = WriteOptions & {
@@ -17,12 +11,6 @@ export type ClaimQuarantineParameters = WriteOptions & {
   /** The probation's sequence number. */
   readonly number: number;
 };
-
-/** Return type of {@link claimQuarantine}. */
-export type ClaimQuarantineReturnType = WriteResult;
-
-/** Errors that {@link claimQuarantine} can throw. */
-export type ClaimQuarantineErrorType = WriteError;
 
 const encodeClaim = createEncoder(jobMarketAbi, "claimQuarantine");
 

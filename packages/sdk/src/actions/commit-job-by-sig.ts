@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { CarriedCommitment, Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link commitJobBySig}. */
 export type CommitJobBySigParameters = WriteOptions & {
@@ -18,12 +12,6 @@ export type CommitJobBySigParameters = WriteOptions & {
   /** Any number of commitments, each for a different place. */
   readonly commitments: readonly CarriedCommitment[];
 };
-
-/** Return type of {@link commitJobBySig}. */
-export type CommitJobBySigReturnType = WriteResult;
-
-/** Errors that {@link commitJobBySig} can throw. */
-export type CommitJobBySigErrorType = WriteError;
 
 /** Encodes the call that {@link commitJobBySig} sends, without sending it. */
 export const encodeCommitJobBySig: Encode<CommitJobBySigParameters> = createEncoder(jobMarketAbi, "commitBySig");

@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link commitJob}. */
 export type CommitJobParameters = WriteOptions & {
@@ -20,12 +14,6 @@ export type CommitJobParameters = WriteOptions & {
   /** The vote's commitment. Persist the vote before you send this. */
   readonly commitment: Hex;
 };
-
-/** Return type of {@link commitJob}. */
-export type CommitJobReturnType = WriteResult;
-
-/** Errors that {@link commitJob} can throw. */
-export type CommitJobErrorType = WriteError;
 
 /** Encodes the call that {@link commitJob} sends, without sending it. */
 export const encodeCommitJob: Encode<CommitJobParameters> = createEncoder(jobMarketAbi, "commit");

@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link declineSeat}. */
 export type DeclineSeatParameters = WriteOptions & {
@@ -18,12 +12,6 @@ export type DeclineSeatParameters = WriteOptions & {
   /** The provider's index in the panel. */
   readonly place: number;
 };
-
-/** Return type of {@link declineSeat}. */
-export type DeclineSeatReturnType = WriteResult;
-
-/** Errors that {@link declineSeat} can throw. */
-export type DeclineSeatErrorType = WriteError;
 
 /** Encodes the call that {@link declineSeat} sends, without sending it. */
 export const encodeDeclineSeat: Encode<DeclineSeatParameters> = createEncoder(jobMarketAbi, "decline");

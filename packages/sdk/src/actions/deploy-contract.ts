@@ -2,7 +2,6 @@ import { type Hex, zeroAddress } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { sendCall } from "../internal/sending/send-call.ts";
 import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import type { WriteError } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link deployContract}. */
 export type DeployContractParameters = WriteOptions & {
@@ -13,15 +12,11 @@ export type DeployContractParameters = WriteOptions & {
 /** Return type of {@link deployContract}. The receipt has the `contractAddress`. */
 export type DeployContractReturnType = WriteResult;
 
-/** Errors that {@link deployContract} can throw. */
-export type DeployContractErrorType = WriteError;
-
 /**
  * Deploys a contract the way the SDK sends any transaction: with the chain's fee rules, within the client's fee limit,
  * and at most once.
  *
  * @param client Needs a wallet, but no market yet.
- * @throws A {@link DeployContractErrorType}.
  */
 export function deployContract(
   client: Omit<MarketClient, "market">,

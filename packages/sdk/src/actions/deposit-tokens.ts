@@ -1,8 +1,7 @@
 import { type Hex, isQuorateError, pause } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
-import type { ContractRefused } from "../errors/errors.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
-import type { WriteErrorCode, WriteResult } from "../internal/sending/types.ts";
+import type { WriteResult } from "../internal/sending/types.ts";
 import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
 import { getApprovalCalls } from "./paying/pay-and-send.ts";
@@ -21,11 +20,6 @@ export type DepositTokensParameters = DepositParameters & {
 /** Return type of {@link depositTokens}. */
 export type DepositTokensReturnType = WriteResult;
 
-/** Errors that {@link depositTokens} can throw. */
-export type DepositTokensErrorType =
-  | ContractRefused
-  | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" | "ACCOUNT_BUSY" };
-
 /** How often to poll for a mined approval. Behind a load balancer, the next RPC server may be a few blocks behind. */
 const MAX_POLLS = 10;
 
@@ -34,7 +28,7 @@ const MAX_POLLS = 10;
  * Otherwise it first approves the exact amount.
  *
  * @returns The deposit's hash and receipt.
- * @throws A {@link DepositTokensErrorType}. `TOKEN_BALANCE_TOO_LOW` is thrown before anything is signed.
+ * @throws `TOKEN_BALANCE_TOO_LOW` is thrown before anything is signed.
  */
 export async function depositTokens(
   client: MarketClient,

@@ -1,9 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
-import type { ContractRefused } from "../errors/errors.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
 import { sendWithPermit } from "./paying/send-with-permit.ts";
 import type { Permit } from "./sign-permit.ts";
@@ -23,11 +22,6 @@ export type DepositWithPermitParameters = WriteOptions & {
 /** Return type of {@link depositWithPermit}. */
 export type DepositWithPermitReturnType = WriteResult;
 
-/** Errors that {@link depositWithPermit} can throw. */
-export type DepositWithPermitErrorType =
-  | ContractRefused
-  | { readonly code: WriteErrorCode | "PERMIT_UNSUPPORTED" | "ACCOUNT_BUSY" };
-
 const encodePermitted = createEncoder(jobMarketAbi, "depositWithPermit");
 
 /** Encodes the call that {@link depositWithPermit} sends, without sending it. The permit must be the sender's. */
@@ -39,7 +33,7 @@ export const encodeDepositWithPermit: Encode<
  * Deposits tokens into a market account, using a permit instead of an approval transaction. It still works if someone
  * front-runs the permit.
  *
- * @throws A {@link DepositWithPermitErrorType}.
+ * @throws `PERMIT_UNSUPPORTED`, `ACCOUNT_BUSY`.
  */
 export async function depositWithPermit(
   client: MarketClient,

@@ -2,10 +2,10 @@ import { jobMarketAbi } from "@quorate/abi";
 import { RetryableError } from "@quorate/core";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
-import { type ContractRefused, toContractError } from "../errors/errors.ts";
+import { toContractError } from "../errors/errors.ts";
 import { describeAmount } from "../internal/describe-amount.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link deposit}. */
@@ -20,11 +20,6 @@ export type DepositParameters = WriteOptions & {
 /** Return type of {@link deposit}. */
 export type DepositReturnType = WriteResult;
 
-/** Errors that {@link deposit} can throw. */
-export type DepositErrorType =
-  | ContractRefused
-  | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" };
-
 /** Encodes the call that {@link deposit} sends, without sending it. */
 export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = createEncoder(
   jobMarketAbi,
@@ -34,7 +29,7 @@ export const encodeDeposit: Encode<DepositParameters & { readonly account: Addre
 /**
  * Deposits tokens into a market account. Call `approveToken` first.
  *
- * @throws A {@link DepositErrorType}. `TOKEN_BALANCE_TOO_LOW` and `TOKEN_ALLOWANCE_TOO_LOW` are thrown before anything
+ * @throws `TOKEN_BALANCE_TOO_LOW` and `TOKEN_ALLOWANCE_TOO_LOW` are thrown before anything
  *   is signed.
  */
 export async function deposit(client: MarketClient, parameters: DepositParameters): Promise<DepositReturnType> {

@@ -3,7 +3,7 @@ import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
-import type { WriteErrorCode, WriteOptions } from "../internal/sending/types.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
 import { getAccount } from "./get-account.ts";
 import { withdraw } from "./withdraw.ts";
 
@@ -13,9 +13,6 @@ export type EmptyAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> 
   /** The recipient. */
   readonly to: Address;
 };
-
-/** Errors that {@link emptyAccount} can throw. */
-export type EmptyAccountErrorType = { readonly code: WriteErrorCode };
 
 /** The most that `sendCall` adds to a gas limit at random. */
 const RANDOM_GAS = 65_535n;
@@ -29,7 +26,6 @@ const TRANSFER_BYTES = 100n;
  *
  * @param client Must sign with that account.
  * @returns The amount withdrawn from the market, in base units.
- * @throws An {@link EmptyAccountErrorType}.
  */
 export async function emptyAccount(
   client: MarketClient,

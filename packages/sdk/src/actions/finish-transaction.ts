@@ -2,13 +2,7 @@ import { silentLogger, systemClock } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { resolveTransaction } from "../internal/sending/resolve-pending.ts";
 import type { SendProgress } from "../internal/sending/send-journal.ts";
-import type {
-  ReadErrorType,
-  SignedTransaction,
-  WriteErrorCode,
-  WriteOptions,
-  WriteResult,
-} from "../internal/sending/types.ts";
+import type { SignedTransaction, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 
 /** Parameters of {@link finishTransaction}. */
 export type FinishTransactionParameters = Omit<WriteOptions, "onSent"> & {
@@ -23,9 +17,6 @@ export type FinishTransactionParameters = Omit<WriteOptions, "onSent"> & {
 /** Return type of {@link finishTransaction}. */
 export type FinishTransactionReturnType = WriteResult | undefined;
 
-/** Errors that {@link finishTransaction} can throw. */
-export type FinishTransactionErrorType = ReadErrorType | { readonly code: WriteErrorCode };
-
 /**
  * Resumes a call whose process exited before the receipt arrived, so that you don't pay twice. While the transaction
  * can still be mined, it rebroadcasts it, and bumps the fee if gas prices have risen.
@@ -33,7 +24,7 @@ export type FinishTransactionErrorType = ReadErrorType | { readonly code: WriteE
  * @param client Must have the wallet that signed.
  * @param parameters `onSigned` receives any new versions. Store those too.
  * @returns The hash and receipt. Undefined if the call had no effect and never will, so it's safe to make it again.
- * @throws A {@link FinishTransactionErrorType}. `TRANSACTION_UNKNOWN` if it's still pending after the timeout.
+ * @throws `TRANSACTION_UNKNOWN` if it's still pending after the timeout.
  */
 export async function finishTransaction(
   client: MarketClient,

@@ -5,7 +5,7 @@ import { type FundingTarget, withFundingJournal } from "../internal/sending/fund
 import { resolvePending } from "../internal/sending/resolve-pending.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JournaledSender } from "../internal/sending/send-journal.ts";
-import type { WriteErrorCode, WriteOptions } from "../internal/sending/types.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
 import { canBatchCalls } from "../internal/wallets/wallet-capabilities.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
 import { depositTokens } from "./deposit-tokens.ts";
@@ -25,11 +25,6 @@ export type FundAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> &
   readonly nothingIsPending?: boolean | undefined;
 };
 
-/** Errors that {@link fundAccount} can throw. */
-export type FundAccountErrorType = {
-  readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "ACCOUNT_BUSY";
-};
-
 /**
  * Tops up an account so that it can request and open jobs on its own, and the wallet doesn't have to confirm each job.
  * It takes one prompt if the wallet can batch calls (EIP-5792), and three otherwise. Safe to repeat: it waits for an
@@ -37,7 +32,7 @@ export type FundAccountErrorType = {
  *
  * @param client Has the wallet that pays. To remember a top-up across a restart, it needs a `sending` store, as
  *   the clients of `connect` have.
- * @throws A {@link FundAccountErrorType}.
+ * @throws `TOKEN_BALANCE_TOO_LOW`, `ACCOUNT_BUSY`.
  */
 export async function fundAccount(client: MarketClient, parameters: FundAccountParameters): Promise<void> {
   const { account, token, amount, gas } = parameters;

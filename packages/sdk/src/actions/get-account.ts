@@ -2,7 +2,6 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getAccount}. */
 export type GetAccountParameters = {
@@ -18,14 +17,7 @@ export type GetAccountReturnType = {
   readonly locked: bigint;
 };
 
-/** Errors that {@link getAccount} can throw. */
-export type GetAccountErrorType = ReadErrorType;
-
-/**
- * Reads an account's balances in the market.
- *
- * @throws A {@link GetAccountErrorType}.
- */
+/** Reads an account's balances in the market. */
 export async function getAccount(
   client: MarketClient,
   parameters: GetAccountParameters,

@@ -1,7 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 import type { GetAuthorizationParameters } from "./get-authorization.ts";
 
 /** Parameters of {@link getAgentReserve}. */
@@ -10,14 +9,7 @@ export type GetAgentReserveParameters = GetAuthorizationParameters;
 /** The reserve in base units, or zero if none was set. */
 export type GetAgentReserveReturnType = bigint;
 
-/** Errors that {@link getAgentReserve} can throw. */
-export type GetAgentReserveErrorType = ReadErrorType;
-
-/**
- * Reads an agent's reserve: the part of the provider's available balance that the agent can't lock.
- *
- * @throws A {@link GetAgentReserveErrorType}.
- */
+/** Reads an agent's reserve: the part of the provider's available balance that the agent can't lock. */
 export function getAgentReserve(
   client: MarketClient,
   parameters: GetAgentReserveParameters,

@@ -2,7 +2,6 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getAuthorization}. */
 export type GetAuthorizationParameters = {
@@ -22,14 +21,7 @@ export type GetAuthorizationReturnType = {
   readonly validUntil: number;
 };
 
-/** Errors that {@link getAuthorization} can throw. */
-export type GetAuthorizationErrorType = ReadErrorType;
-
-/**
- * Reads the limits within which an agent may sign for a provider.
- *
- * @throws A {@link GetAuthorizationErrorType}.
- */
+/** Reads the limits within which an agent may sign for a provider. */
 export async function getAuthorization(
   client: MarketClient,
   parameters: GetAuthorizationParameters,

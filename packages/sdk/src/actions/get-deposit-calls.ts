@@ -1,7 +1,7 @@
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { EncodedCall, ReadErrorType } from "../internal/sending/types.ts";
+import type { EncodedCall } from "../internal/sending/types.ts";
 import { encodeApproveToken } from "./approve-token.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
 
@@ -16,14 +16,11 @@ export type GetDepositCallsParameters = {
   readonly amount: bigint;
 };
 
-/** Errors that {@link getDepositCalls} can throw. */
-export type GetDepositCallsErrorType = ReadErrorType | { readonly code: "TOKEN_BALANCE_TOO_LOW" };
-
 /**
  * Returns the calls of a deposit, for a contract account that makes them later. They always approve the exact amount,
  * because today's allowance may be gone by then.
  *
- * @throws A {@link GetDepositCallsErrorType}.
+ * @throws `TOKEN_BALANCE_TOO_LOW`.
  */
 export async function getDepositCalls(
   client: MarketClient,

@@ -1,7 +1,6 @@
 import { erc20Abi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 import { type GetAccountParameters, type GetAccountReturnType, getAccount } from "./get-account.ts";
 
 /** Return type of {@link getFunds}. Amounts are in base units. */
@@ -10,14 +9,7 @@ export type GetFundsReturnType = GetAccountReturnType & {
   readonly wallet: bigint;
 };
 
-/** Errors that {@link getFunds} can throw. */
-export type GetFundsErrorType = ReadErrorType;
-
-/**
- * Reads an account's token balances, both in the market and in its wallet.
- *
- * @throws A {@link GetFundsErrorType}.
- */
+/** Reads an account's token balances, both in the market and in its wallet. */
 export async function getFunds(client: MarketClient, parameters: GetAccountParameters): Promise<GetFundsReturnType> {
   const { token, account } = parameters;
   const [inMarket, wallet] = await Promise.all([

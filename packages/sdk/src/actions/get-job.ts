@@ -3,7 +3,6 @@ import { FatalError, JobStatus, type Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getJob}. */
 export type GetJobParameters = {
@@ -34,15 +33,12 @@ export type GetJobReturnType = {
   readonly openedAt: number;
 };
 
-/** Errors that {@link getJob} can throw. */
-export type GetJobErrorType = ReadErrorType;
-
 const phases = ["none", "open", "accepted", "inconclusive"] as const;
 
 /**
  * Reads a job from the contract.
  *
- * @throws A {@link GetJobErrorType}. `TERMS_MISMATCH` if the terms are another job's.
+ * @throws `TERMS_MISMATCH` if the terms are another job's.
  */
 export async function getJob(client: MarketClient, parameters: GetJobParameters): Promise<GetJobReturnType> {
   const { jobId, terms } = parameters;

@@ -3,7 +3,6 @@ import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** The states of a quarantined bond, in the order of the contract's enum. */
 export const quarantineStates = ["none", "held", "returnable", "burnable"] as const;
@@ -27,14 +26,7 @@ export type GetQuarantineReturnType = {
   readonly state: QuarantineState;
 };
 
-/** Errors that {@link getQuarantine} can throw. */
-export type GetQuarantineErrorType = ReadErrorType;
-
-/**
- * Reads the bonds that were quarantined during one of a provider's probations.
- *
- * @throws A {@link GetQuarantineErrorType}.
- */
+/** Reads the bonds that were quarantined during one of a provider's probations. */
 export async function getQuarantine(
   client: MarketClient,
   parameters: GetQuarantineParameters,

@@ -2,7 +2,6 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getStanding}. */
 export type GetStandingParameters = {
@@ -31,14 +30,7 @@ export type GetStandingReturnType = {
   readonly onProbation: boolean;
 };
 
-/** Errors that {@link getStanding} can throw. */
-export type GetStandingErrorType = ReadErrorType;
-
-/**
- * Reads a provider's on-chain track record.
- *
- * @throws A {@link GetStandingErrorType}.
- */
+/** Reads a provider's on-chain track record. */
 export async function getStanding(
   client: MarketClient,
   parameters: GetStandingParameters,

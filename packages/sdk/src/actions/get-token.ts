@@ -2,7 +2,6 @@ import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { quorumRead } from "../internal/reading/quorum-read.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getToken}. */
 export type GetTokenParameters = {
@@ -19,13 +18,10 @@ export type GetTokenReturnType = {
   readonly confirmed: boolean;
 };
 
-/** Errors that {@link getToken} can throw. */
-export type GetTokenErrorType = ReadErrorType | { readonly code: "NODES_DISAGREE" };
-
 /**
  * Reads a token's symbol and decimals. Works with a client of either market.
  *
- * @throws A {@link GetTokenErrorType}.
+ * @throws `NODES_DISAGREE`.
  */
 export async function getToken(client: MarketClient, { token }: GetTokenParameters): Promise<GetTokenReturnType> {
   const contract = { address: token, abi: erc20Abi } as const;

@@ -24,7 +24,6 @@ export { type ListAgentsReturnType, listAgents } from "./list-agents.ts";
 export { encodePromoteSpares, promoteSpares } from "./promote-spares.ts";
 export { encodePublishRoot, publishRoot } from "./publish-root.ts";
 export { decodeQueryMarketLog, type QueryMarketEvent } from "./query-logs.ts";
-export { readAnswer } from "./read-answer.ts";
 export { readDataset } from "./read-dataset.ts";
 export { readQueryRecord } from "./read-query-record.ts";
 export { readQuestion } from "./read-question.ts";

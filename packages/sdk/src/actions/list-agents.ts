@@ -4,7 +4,6 @@ import { type Address, getAbiItem, pad, toEventSelector } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 import { type GetAuthorizationReturnType, getAuthorization } from "./get-authorization.ts";
 
 /** Parameters of {@link listAgents}. */
@@ -28,13 +27,10 @@ export type ListAgentsReturnType = readonly (GetAuthorizationReturnType & {
   readonly token: Address;
 })[];
 
-/** Errors that {@link listAgents} can throw. */
-export type ListAgentsErrorType = ReadErrorType;
-
 /**
  * Finds the agents that can sign for a provider, including those whose keys were lost.
  *
- * @throws A {@link ListAgentsErrorType}; FatalError `SEARCH_INCOMPLETE` if the RPC endpoint can't search all blocks in
+ * @throws FatalError `SEARCH_INCOMPLETE` if the RPC endpoint can't search all blocks in
  *   a reasonable time.
  */
 export async function listAgents(

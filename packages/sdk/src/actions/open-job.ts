@@ -1,13 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf, type Request, type SignedOffer, termsOf } from "@quorate/core/internal";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link openJob}. */
 export type OpenJobParameters = WriteOptions & {
@@ -19,12 +13,6 @@ export type OpenJobParameters = WriteOptions & {
   readonly offers: readonly SignedOffer[];
 };
 
-/** Return type of {@link openJob}. */
-export type OpenJobReturnType = WriteResult;
-
-/** Errors that {@link openJob} can throw. */
-export type OpenJobErrorType = WriteError;
-
 /** Encodes the call that {@link openJob} sends, without sending it. */
 export const encodeOpenJob: Encode<OpenJobParameters> = createEncoder(jobMarketAbi, "open");
 
@@ -32,7 +20,7 @@ export const encodeOpenJob: Encode<OpenJobParameters> = createEncoder(jobMarketA
  * Opens a job: verifies every offer, puts the requester's payment in escrow, and locks the providers' bonds. A job ID
  * can only ever be opened once.
  *
- * @throws An {@link OpenJobErrorType}. For `BadOffers`, `details.badOffers` lists each offer's place and fault.
+ * @throws For `BadOffers`, `details.badOffers` lists each offer's place and fault.
  */
 export const openJob: Write<OpenJobParameters> = writeAction(encodeOpenJob, ({ request, spares, offers }) => ({
   token: request.token,

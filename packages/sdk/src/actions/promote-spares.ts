@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link promoteSpares}. */
 export type PromoteSparesParameters = WriteOptions & {
@@ -16,12 +10,6 @@ export type PromoteSparesParameters = WriteOptions & {
   /** The terms that the job was opened with. */
   readonly terms: Terms;
 };
-
-/** Return type of {@link promoteSpares}. */
-export type PromoteSparesReturnType = WriteResult;
-
-/** Errors that {@link promoteSpares} can throw. */
-export type PromoteSparesErrorType = WriteError;
 
 /** Encodes the call that {@link promoteSpares} sends, without sending it. */
 export const encodePromoteSpares: Encode<PromoteSparesParameters> = createEncoder(jobMarketAbi, "promote");

@@ -1,13 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link publishRoot}. */
 export type PublishRootParameters = WriteOptions & {
@@ -15,12 +9,6 @@ export type PublishRootParameters = WriteOptions & {
   /** The Merkle root of the records. It must be below the field modulus. */
   readonly root: bigint;
 };
-
-/** Return type of {@link publishRoot}. */
-export type PublishRootReturnType = WriteResult;
-
-/** Errors that {@link publishRoot} can throw. */
-export type PublishRootErrorType = WriteError;
 
 /** Encodes the call that {@link publishRoot} sends, without sending it. */
 export const encodePublishRoot: Encode<PublishRootParameters> = createEncoder(queryMarketAbi, "publishRoot");

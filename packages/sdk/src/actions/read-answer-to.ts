@@ -2,7 +2,6 @@ import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readAnswerTo}. */
 export type ReadAnswerToParameters = {
@@ -17,16 +16,12 @@ export type ReadAnswerToParameters = {
 /** Return type of {@link readAnswerTo}. */
 export type ReadAnswerToReturnType = boolean;
 
-/** Errors that {@link readAnswerTo} can throw. */
-export type ReadAnswerToErrorType = ReadErrorType;
-
 /**
  * Has the contract decrypt the answer to a quote. It reverts if the answer is for another asker, verifier, dataset or
  * root. This sends the key to the RPC endpoint, so unless the endpoint is yours, get the ciphertext with `readQuestion`
  * and decrypt it locally.
  *
  * @param client A query market client.
- * @throws A {@link ReadAnswerToErrorType}.
  */
 export function readAnswerTo(
   client: MarketClient,

@@ -2,7 +2,6 @@ import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readDataset}. */
 export type ReadDatasetParameters = {
@@ -21,14 +20,7 @@ export type ReadDatasetReturnType = {
   readonly root: bigint;
 };
 
-/** Errors that {@link readDataset} can throw. */
-export type ReadDatasetErrorType = ReadErrorType;
-
-/**
- * Reads a dataset's provider and current root from the query market.
- *
- * @throws A {@link ReadDatasetErrorType}.
- */
+/** Reads a dataset's provider and current root from the query market. */
 export async function readDataset(
   client: MarketClient,
   parameters: ReadDatasetParameters,

@@ -2,7 +2,6 @@ import { queryMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readQueryRecord}. */
 export type ReadQueryRecordParameters = {
@@ -17,14 +16,7 @@ export type ReadQueryRecordReturnType = {
   readonly expired: number;
 };
 
-/** Errors that {@link readQueryRecord} can throw. */
-export type ReadQueryRecordErrorType = ReadErrorType;
-
-/**
- * Reads from the query market how many queries a data provider has answered, and how many it let expire.
- *
- * @throws A {@link ReadQueryRecordErrorType}.
- */
+/** Reads from the query market how many queries a data provider has answered, and how many it let expire. */
 export async function readQueryRecord(
   client: MarketClient,
   parameters: ReadQueryRecordParameters,

@@ -3,7 +3,6 @@ import type { QuestionStatus } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readQuestion}. */
 export type ReadQuestionParameters = {
@@ -22,14 +21,7 @@ export type ReadQuestionReturnType = {
   readonly cipher: bigint;
 };
 
-/** Errors that {@link readQuestion} can throw. */
-export type ReadQuestionErrorType = ReadErrorType;
-
-/**
- * Reads a query's status from the query market.
- *
- * @throws A {@link ReadQuestionErrorType}.
- */
+/** Reads a query's status from the query market. */
 export async function readQuestion(
   client: MarketClient,
   parameters: ReadQuestionParameters,

@@ -2,7 +2,6 @@ import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readRoot}. */
 export type ReadRootParameters = {
@@ -21,14 +20,7 @@ export type ReadRootReturnType = {
   readonly askable: boolean;
 };
 
-/** Errors that {@link readRoot} can throw. */
-export type ReadRootErrorType = ReadErrorType;
-
-/**
- * Reads from the query market when a dataset's root was published, and whether it can be queried.
- *
- * @throws A {@link ReadRootErrorType}.
- */
+/** Reads from the query market when a dataset's root was published, and whether it can be queried. */
 export async function readRoot(client: MarketClient, parameters: ReadRootParameters): Promise<ReadRootReturnType> {
   const [publishedAt, supersededAt, revoked, askable] = await read(
     client.public.readContract({

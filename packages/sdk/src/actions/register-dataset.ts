@@ -1,13 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link registerDataset}. */
 export type RegisterDatasetParameters = WriteOptions & {
@@ -18,12 +12,6 @@ export type RegisterDatasetParameters = WriteOptions & {
   /** A hot key that may also publish and revoke roots, or the zero address for none. */
   readonly publisher: Address;
 };
-
-/** Return type of {@link registerDataset}. */
-export type RegisterDatasetReturnType = WriteResult;
-
-/** Errors that {@link registerDataset} can throw. */
-export type RegisterDatasetErrorType = WriteError;
 
 /** Encodes the call that {@link registerDataset} sends, without sending it. */
 export const encodeRegisterDataset: Encode<RegisterDatasetParameters> = createEncoder(

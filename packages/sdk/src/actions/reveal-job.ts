@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link revealJob}. */
 export type RevealJobParameters = WriteOptions & {
@@ -20,12 +14,6 @@ export type RevealJobParameters = WriteOptions & {
   /** The votes to reveal. At least one. */
   readonly openings: readonly Opening[];
 };
-
-/** Return type of {@link revealJob}. */
-export type RevealJobReturnType = WriteResult;
-
-/** Errors that {@link revealJob} can throw. */
-export type RevealJobErrorType = WriteError;
 
 /** Encodes the call that {@link revealJob} sends, without sending it. */
 export const encodeRevealJob: Encode<RevealJobParameters> = createEncoder(jobMarketAbi, "reveal");

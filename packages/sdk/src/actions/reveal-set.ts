@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, SetSignature, Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link revealSet}. */
 export type RevealSetParameters = WriteOptions & {
@@ -28,17 +22,5 @@ export type RevealSetParameters = WriteOptions & {
   readonly signatures: readonly SetSignature[];
 };
 
-/** Return type of {@link revealSet}. */
-export type RevealSetReturnType = WriteResult;
-
-/** Errors that {@link revealSet} can throw. */
-export type RevealSetErrorType = WriteError;
-
 /** Encodes the call that {@link revealSet} sends, without sending it. */
 export const encodeRevealSet: Encode<RevealSetParameters> = createEncoder(jobMarketAbi, "revealSet");
-
-/**
- * Submits a job's votes in one call: a commitment set that every seat signed, plus the reveals. It settles the job if
- * every commitment is revealed.
- */
-export const revealSet: Write<RevealSetParameters> = writeAction(encodeRevealSet);

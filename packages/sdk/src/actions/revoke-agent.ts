@@ -1,6 +1,6 @@
 import type { Address } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 import { encodeAuthorizeAgent } from "./authorize-agent.ts";
 
 /** Parameters of {@link revokeAgent}. */
@@ -10,12 +10,6 @@ export type RevokeAgentParameters = WriteOptions & {
   /** The token that it was authorized for. */
   readonly token: Address;
 };
-
-/** Return type of {@link revokeAgent}. */
-export type RevokeAgentReturnType = WriteResult;
-
-/** Errors that {@link revokeAgent} can throw. */
-export type RevokeAgentErrorType = WriteError;
 
 /** Encodes the call that {@link revokeAgent} sends, without sending it. */
 export const encodeRevokeAgent: Encode<RevokeAgentParameters> = ({ market, agent, token }) =>

@@ -1,13 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link revokeRoot}. */
 export type RevokeRootParameters = WriteOptions & {
@@ -16,14 +10,8 @@ export type RevokeRootParameters = WriteOptions & {
   readonly root: bigint;
 };
 
-/** Return type of {@link revokeRoot}. */
-export type RevokeRootReturnType = WriteResult;
-
-/** Errors that {@link revokeRoot} can throw. */
-export type RevokeRootErrorType = WriteError;
-
 /** Encodes the call that {@link revokeRoot} sends, without sending it. */
-export const encodeRevokeRoot: Encode<RevokeRootParameters> = createEncoder(queryMarketAbi, "revokeRoot");
+const encodeRevokeRoot: Encode<RevokeRootParameters> = createEncoder(queryMarketAbi, "revokeRoot");
 
 /**
  * Revokes a root, so that new queries can't use it. Pending queries can still be answered. The sender must be the

@@ -1,6 +1,6 @@
 import type { Address } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link sendGasMoney}. */
 export type SendGasMoneyParameters = WriteOptions & {
@@ -9,12 +9,6 @@ export type SendGasMoneyParameters = WriteOptions & {
   /** In wei. */
   readonly amount: bigint;
 };
-
-/** Return type of {@link sendGasMoney}. */
-export type SendGasMoneyReturnType = WriteResult;
-
-/** Errors that {@link sendGasMoney} can throw. */
-export type SendGasMoneyErrorType = WriteError;
 
 /** Encodes the transfer that {@link sendGasMoney} sends, without sending it. */
 export const encodeSendGasMoney: Encode<SendGasMoneyParameters> = ({ account, amount }) => ({

@@ -1,13 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link setAgentReserve}. */
 export type SetAgentReserveParameters = WriteOptions & {
@@ -20,12 +14,6 @@ export type SetAgentReserveParameters = WriteOptions & {
    */
   readonly reserve: bigint;
 };
-
-/** Return type of {@link setAgentReserve}. */
-export type SetAgentReserveReturnType = WriteResult;
-
-/** Errors that {@link setAgentReserve} can throw. */
-export type SetAgentReserveErrorType = WriteError;
 
 /** Encodes the call that {@link setAgentReserve} sends, without sending it. */
 export const encodeSetAgentReserve: Encode<SetAgentReserveParameters> = createEncoder(jobMarketAbi, "setReserve");

@@ -1,13 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link setPublisher}. */
 export type SetPublisherParameters = WriteOptions & {
@@ -15,12 +9,6 @@ export type SetPublisherParameters = WriteOptions & {
   /** A hot key that may publish and revoke roots, or the zero address for none. */
   readonly publisher: Address;
 };
-
-/** Return type of {@link setPublisher}. */
-export type SetPublisherReturnType = WriteResult;
-
-/** Errors that {@link setPublisher} can throw. */
-export type SetPublisherErrorType = WriteError;
 
 /** Encodes the call that {@link setPublisher} sends, without sending it. */
 export const encodeSetPublisher: Encode<SetPublisherParameters> = createEncoder(queryMarketAbi, "setPublisher");

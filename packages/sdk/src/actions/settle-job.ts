@@ -1,14 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
-import {
-  createEncoder,
-  type Encode,
-  type Write,
-  type WriteError,
-  writeAction,
-} from "../internal/sending/write-action.ts";
+import type { WriteOptions } from "../internal/sending/types.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 
 /** Parameters of {@link settleJob}. */
 export type SettleJobParameters = WriteOptions & {
@@ -16,12 +10,6 @@ export type SettleJobParameters = WriteOptions & {
   /** The terms that the job was opened with. */
   readonly terms: Terms;
 };
-
-/** Return type of {@link settleJob}. */
-export type SettleJobReturnType = WriteResult;
-
-/** Errors that {@link settleJob} can throw. */
-export type SettleJobErrorType = WriteError;
 
 /** Encodes the call that {@link settleJob} sends, without sending it. */
 export const encodeSettleJob: Encode<SettleJobParameters> = createEncoder(jobMarketAbi, "settle");

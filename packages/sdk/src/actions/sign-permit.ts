@@ -39,9 +39,6 @@ export type SignPermitParameters = {
 /** Return type of {@link signPermit}. */
 export type SignPermitReturnType = Permit;
 
-/** Errors that {@link signPermit} can throw. */
-export type SignPermitErrorType = { readonly code: "PERMIT_UNSUPPORTED" | "WALLET_MISSING" | "WALLET_REFUSED" };
-
 const permitAbi = parseAbi([
   "function DOMAIN_SEPARATOR() view returns (bytes32)",
   "function PERMIT_TYPEHASH() view returns (bytes32)",

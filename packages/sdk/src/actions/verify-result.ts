@@ -2,7 +2,6 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link verifyResult}. */
 export type VerifyResultParameters = {
@@ -16,15 +15,10 @@ export type VerifyResultParameters = {
 /** Return type of {@link verifyResult}. */
 export type VerifyResultReturnType = boolean;
 
-/** Errors that {@link verifyResult} can throw. */
-export type VerifyResultErrorType = ReadErrorType;
-
 /**
  * Asks the market whether these bytes are the accepted result of a successful job.
  *
  * Warning: this reveals the key and the result to the RPC endpoint. `fetchResult` compares them locally instead.
- *
- * @throws A {@link VerifyResultErrorType}.
  */
 export function verifyResult(
   client: MarketClient,

@@ -125,19 +125,14 @@ function parseTerms(
   if (purpose === "estimate") checkTrust();
 
   const token = requireToken(context.token);
-  const parse = (name: "maxPrice" | "bond" | "settlementFee" | "carrierFee" | "maxTotal"): bigint | undefined =>
+  const parse = (name: "maxPrice" | "bond" | "settlementFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
-
-  const carrierFee = parse("carrierFee");
-  const settlementFee = parse("settlementFee") ?? carrierFee;
-  if (carrierFee !== undefined && carrierFee !== settlementFee)
-    throw new FatalError("INVALID_OPTIONS", "carrierFee is the old name of settlementFee. Pass only settlementFee.");
 
   const needsPrice = purpose !== "estimate" && request.frontEnd === undefined;
   const priceCeiling = needsPrice ? toBaseUnits(request.maxPrice, "maxPrice", token) : parse("maxPrice");
 
   const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
-  const amounts = Object.entries({ priceCeiling, bond: parse("bond"), carrierFee: settlementFee });
+  const amounts = Object.entries({ priceCeiling, bond: parse("bond"), carrierFee: parse("settlementFee") });
   const options = Object.fromEntries([...unchanged, ...amounts].filter(([, value]) => value !== undefined));
   return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal"), checkTrust };
 }

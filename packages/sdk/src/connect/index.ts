@@ -10,6 +10,4 @@ export type {
   PeriodRequest,
   SeriesRequest,
   TableReading,
-  WithTables,
-  WithWarnings,
 } from "./job-request.ts";

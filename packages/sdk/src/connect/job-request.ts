@@ -24,8 +24,6 @@ export type JobRequest = ProgramSource &
     readonly bond?: Amount | undefined;
     /** What whoever settles the job gets. Default: what settling costs, and at least 5% of the maximum price. */
     readonly settlementFee?: Amount | undefined;
-    /** @deprecated Use `settlementFee`. */
-    readonly carrierFee?: Amount | undefined;
     /**
      * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. That run also
      * raises the `limits` that you leave out, as far as the program needs. Default true.

@@ -77,7 +77,6 @@ const COMMON_SHAPE = {
   maxTotal: amount,
   bond: amount,
   settlementFee: amount,
-  carrierFee: amount,
   replication: z.enum(["majority", "two-first"]).optional(),
   secondPanel: flag,
   id: text.optional(),

@@ -9,7 +9,7 @@ import { commitDraw } from "./commit-draw.ts";
 import { parseDrawName } from "./draw-name.ts";
 import type { DrawOptions } from "./draw-options.ts";
 import { DRAND_RELAYS } from "./fetch-round.ts";
-import { type FixDrawErrorType, findNotedProgram, fixDraw } from "./fix-draw.ts";
+import { findNotedProgram, fixDraw } from "./fix-draw.ts";
 import { readDraw } from "./read-draw.ts";
 
 /** Parameters of {@link drawSeed}. */
@@ -34,11 +34,6 @@ export type DrawSeedReturnType = {
   readonly source: string;
 };
 
-/** Errors that {@link drawSeed} can throw. */
-export type DrawSeedErrorType =
-  | FixDrawErrorType
-  | { readonly code: "DRAW_NAME_INVALID" | "DRAW_REGISTRY_MISSING" | "BEACON_UNREACHABLE" };
-
 const PARAMETERS: OptionNames<DrawSeedParameters> = {
   draw: true,
   name: true,
@@ -56,7 +51,7 @@ const PARAMETERS: OptionNames<DrawSeedParameters> = {
  * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed per name, however often
  * and from whichever machine it asks. A list that `fixDraw` locked under the same label keeps its seed.
  *
- * @throws A {@link DrawSeedErrorType}: `DRAW_FIXED` if the name was used for another list, program or settings.
+ * @throws `DRAW_FIXED` if the name was used for another list, program or settings.
  * @example
  * ```ts
  * const { seed, source } = await drawSeed(client, { draw: toFixedDraw(pkg, ["seed", "from"]), name: "May raffle" });

@@ -13,7 +13,6 @@ import { locateJournal } from "../internal/sending/nonce-lock.ts";
 import { resolvePending } from "../internal/sending/resolve-pending.ts";
 import { NOTE_ADDRESS, requireAccount } from "../internal/sending/send-call.ts";
 import type { SendProgress } from "../internal/sending/send-journal.ts";
-import type { ReadErrorType, WriteErrorCode } from "../internal/sending/types.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
 
 /** Parameters of {@link fixDraw}. */
@@ -40,9 +39,6 @@ export type FixDrawReturnType = {
   /** False if an earlier call sent it. */
   readonly isNew: boolean;
 };
-
-/** Errors that {@link fixDraw} can throw. */
-export type FixDrawErrorType = ReadErrorType | { readonly code: WriteErrorCode | "DRAW_FIXED" };
 
 /** The saved state of the transaction that locks a draw. */
 type Note = {
@@ -89,10 +85,11 @@ const PARAMETERS: OptionNames<FixDrawParameters> = {
  * Locks a draw on chain before anyone can know its seed, which {@link readDraw} then reads. A list gets exactly one
  * seed, even across crashes and repeated calls, because anyone who could retry could choose the winners.
  *
- * @deprecated Use `drawSeed`. Only this client's store keeps such a draw from being repeated, and a block builder can
- *   choose its seed.
+ * Only this client's store keeps such a draw from being repeated, and a block builder can choose its seed. So `drawSeed`
+ * only calls this for a list that the store has locked this way, or on a chain without the draw registry.
+ *
  * @param client Needs a wallet, and a `sending` store that outlives the process.
- * @throws A {@link FixDrawErrorType}. `DRAW_FIXED` if the list was already locked with another program or other
+ * @throws `DRAW_FIXED` if the list was already locked with another program or other
  *   settings. `TRANSACTION_UNKNOWN` if the transaction may still be mined.
  */
 export async function fixDraw(client: MarketClient, parameters: FixDrawParameters): Promise<FixDrawReturnType> {

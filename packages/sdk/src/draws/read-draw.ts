@@ -6,7 +6,6 @@ import type { MarketClient } from "../client/market-client.ts";
 import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";
 import { read } from "../internal/reading/read.ts";
 import { findReceipt } from "../internal/sending/find-receipt.ts";
-import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readDraw}. */
 export type ReadDrawParameters = {
@@ -31,15 +30,7 @@ export type ReadDrawReturnType = {
   readonly block: bigint;
 };
 
-/** Errors that {@link readDraw} can throw. */
-export type ReadDrawErrorType = ReadErrorType;
-
-/**
- * Waits for the block that decides a draw, and reads its seed.
- *
- * @deprecated Use `drawSeed`.
- * @throws A {@link ReadDrawErrorType}.
- */
+/** Waits for the block that decides a draw, and reads its seed. */
 export async function readDraw(
   client: MarketClient,
   { note, confirmations = 1, signal, onWait }: ReadDrawParameters,

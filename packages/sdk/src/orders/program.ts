@@ -16,7 +16,7 @@ import { concatHex, encodeAbiParameters, type Hex, keccak256, sha256, stringToHe
 /** The file that holds an order's input. It's the program's standard input. */
 const ORDER_INPUT_FILE = "input";
 /** Maximum size of an order's input, in bytes. */
-export const MAX_ORDER_INPUT_BYTES = 65_536;
+const MAX_ORDER_INPUT_BYTES = 65_536;
 /** Maximum size of an order's result, in bytes. */
 export const MAX_ORDER_RESULT_BYTES = 65_536;
 /** Maximum parts of a program, counting its manifest and the input. */

@@ -8,7 +8,7 @@ import {
 } from "../certificates/check-certificate.ts";
 
 /** The custom element's tag name. */
-export const RESULT_ELEMENT = "quorate-result";
+const RESULT_ELEMENT = "quorate-result";
 
 declare global {
   interface HTMLElementTagNameMap {

@@ -16,7 +16,6 @@ export {
   parseReceiptRequest,
   type ReceiptRequest,
   receiptLink,
-  returnedConsent,
   returnWithConsent,
   returnWithReceipt,
 } from "./links.ts";

@@ -6,12 +6,9 @@ import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
 
 export {
   checkReturnAddress,
-  type LinkParameters,
   parseReceiptRequest,
   type ReceiptRequest,
-  type ReturnedReceipt,
   receiptLink,
-  returnedReceipt,
   returnWithReceipt,
 } from "@quorate/receipt-check/internal/links";
 

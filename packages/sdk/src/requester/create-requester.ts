@@ -6,7 +6,6 @@ import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import type { MapOptions, MapParameters, MappedJob } from "../legacy/map-tasks.ts";
 import { makePackage, type PackageMaker, type PreparedPackage } from "../programs/make-package.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../trust/plan-replication.ts";
@@ -69,12 +68,12 @@ export type RequesterOptions = {
    * the window.
    */
   readonly selfHelp?: KeeperFallback;
-  /** From `deriveRequesterSecret`. Job keys are derived from it rather than random, so they can be recovered. */
+  /** From `deriveRequesterSecrets`. Job keys are derived from it rather than random, so they can be recovered. */
   readonly secret?: Uint8Array;
   /** The other secrets from `deriveRequesterSecrets`. New jobs don't use them. */
   readonly earlierSecrets?: readonly Uint8Array[];
   /**
-   * Encodes and encrypts the packages that the requester builds itself, as in `map`. A web page can use a worker for
+   * Encodes and encrypts the packages that the requester builds itself, as in a batch. A web page can use a worker for
    * this. Default: this thread.
    */
   readonly makePackage?: PackageMaker;
@@ -115,16 +114,6 @@ export type Requester = {
   fetchPackage(jobId: Hex, options?: CallOptions): Promise<Package>;
   /** Creates a certificate for an accepted result, which anyone can verify with `checkCertificate`. */
   certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
-  /**
-   * Runs a program once for each of many tasks, in as many jobs as it takes.
-   *
-   * @example
-   * ```ts
-   * const tasks = [1, 2, 3].map((seed) => ({ args: [`seed=${seed}`] }));
-   * for await (const { first, results } of requester.map({ manifest, files, tasks, perJob: 100, wishes })) …
-   * ```
-   */
-  map(parameters: MapParameters, options?: MapOptions): AsyncIterable<MappedJob>;
   /** Returns a job's stage, from the key store and the chain. */
   resume(jobId: Hex, options?: CallOptions): Promise<ResumedJob>;
   /** Lists all jobs in the key store, oldest first. */
@@ -236,9 +225,5 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     listJobs: () => context.keyStore.list(),
     findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
     plan: () => planReplication(context.history, context.policy),
-    async *map(parameters, call = {}) {
-      const { mapTasks } = await import("../legacy/map-tasks.ts");
-      yield* mapTasks(context, parameters, { ...call, secret: options.secret });
-    },
   };
 }

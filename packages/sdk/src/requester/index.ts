@@ -1,6 +1,5 @@
 // For Quorate's own packages. Any release may change these.
 
-export type { MapOptions, MapParameters } from "../legacy/map-tasks.ts";
 export type { PackageMaker } from "../programs/make-package.ts";
 export { type PackageRunner, previewPackage } from "../programs/preview-package.ts";
 export * from "../steps.ts";
@@ -24,7 +23,7 @@ export type { PublishVia } from "./request/publish.ts";
 export type { RequestedJob } from "./request/request-job.ts";
 export { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
 export type { ChainWait } from "./results/wait-for-finality.ts";
-export { deriveJobKeys, deriveRequesterSecret, publicSecret } from "./storage/derive-job-keys.ts";
+export { deriveJobKeys, publicSecret } from "./storage/derive-job-keys.ts";
 export { memoryKeyStore } from "./storage/key-store.ts";
 export { decodeJobRecord, encodeJobRecord, type JobRecord } from "./storage/record.ts";
 export { buildJobView, type JobView, type SeatState, type SeatView } from "./tracking/job-view.ts";

@@ -2,7 +2,7 @@ import type { Package, Task } from "@quorate/core/internal";
 import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 
-/** A task of `Requester.map`, with files that only it needs. */
+/** A task of a batch, with files that only it needs. */
 export type MapTask = Task & { readonly files?: Readonly<Record<string, Uint8Array | string>> };
 
 /** Builds a package that runs a program once for each task, in order. */

@@ -1,5 +1,4 @@
 import {
-  isQuorateError,
   MAX_OUTPUT_BYTES,
   MAX_PACKAGE_BYTES,
   MAX_WALL_TIME_MS,
@@ -105,17 +104,6 @@ export function fitTasks(
 
 function getSize(files: ReadonlyMap<string, Uint8Array>): number {
   return [...files.values()].reduce((sum, { length }) => sum + length, 0);
-}
-
-/** Errors of jobs that were settled without a result. */
-const WITHOUT_RESULT = ["JOB_INCONCLUSIVE", "JOB_REPORTED", "JOB_FAILED"];
-
-/**
- * Whether an error means that a `Requester.map` job was settled without results. Leave that job out of the next call to
- * have it replaced.
- */
-export function endedWithoutResult(error: unknown): boolean {
-  return WITHOUT_RESULT.some((code) => isQuorateError(error, code));
 }
 
 /** Finds the line of a program's diagnostics that says why it failed: the last one that isn't part of a stack trace. */

@@ -99,7 +99,7 @@ const replicationSchema = z.strictObject({
  * The schema of a trust policy file. Every field but `version` has a default, and by default only listed providers are
  * trusted.
  */
-export const TrustPolicy: z.ZodType<TrustPolicy, unknown> = z
+const trustPolicySchema: z.ZodType<TrustPolicy, unknown> = z
   .strictObject({
     version: z.literal(1),
     accept: z.enum(["allow-list", "history", "anyone"]).default("allow-list"),
@@ -137,7 +137,7 @@ export const TrustPolicy: z.ZodType<TrustPolicy, unknown> = z
  * @throws FatalError `TRUST_POLICY_INVALID`, which names the invalid fields.
  */
 export function parseTrustPolicy(json: unknown): TrustPolicy {
-  const result = TrustPolicy.safeParse(json);
+  const result = trustPolicySchema.safeParse(json);
   if (result.success) return result.data;
   const issues = result.error.issues
     .slice(0, 8)

@@ -16,7 +16,6 @@ import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { isQuorateError } from "@quorate/core";
-import { createJournal } from "../journal/journal.ts";
 import { backupState, hasDatabase, restoreState } from "./backup.ts";
 import { openDatabase } from "./open.ts";
 
@@ -111,9 +110,7 @@ test("names a corrupt file in its error, and releases the lock", () => {
 test("a backup restores databases and files, and is refused while a process is running", async () => {
   const state = fresh();
   const db = openDatabase(join(state, "state.db"));
-  const numbers = (handle: typeof db) =>
-    createJournal<number[], number>(handle, { name: "n", initial: [], reduce: (list, n) => [...list, n] });
-  numbers(db).append(1, 2, 3);
+  db.exec("CREATE TABLE numbers (n); INSERT INTO numbers VALUES (1), (2), (3)");
   mkdirSync(join(state, "keys"));
   writeFileSync(join(state, "keys", "a.json"), "{}", { mode: 0o600 });
   const target = fresh();
@@ -125,7 +122,7 @@ test("a backup restores databases and files, and is refused while a process is r
   const restored = fresh();
   await restoreState(target, restored);
   const again = openDatabase(join(restored, "state.db"));
-  assert.deepEqual(numbers(again).state(), [1, 2, 3]);
+  assert.equal(again.prepare("SELECT group_concat(n) AS list FROM numbers").get()?.list, "1,2,3");
   again.close();
   assert.equal(statSync(join(restored, "keys", "a.json")).mode & 0o777, 0o600);
   await assert.rejects(restoreState(target, restored), hasCode("FILE_EXISTS"));

@@ -1,5 +1,4 @@
 import { isQuorateError, type Logger, silentLogger } from "@quorate/core/internal";
-import type { Children } from "./children.ts";
 
 /** Settings of {@link runService}. */
 export type RunServiceOptions = {
@@ -13,12 +12,10 @@ export type RunServiceOptions = {
    * themselves.
    */
   readonly exit: (code: number) => void;
-  /** Stopped after `main` returns. */
-  readonly children?: Children;
 };
 
 /** Exit codes of a service. */
-export const serviceExitCodes = { ok: 0, failed: 1, forced: 130 } as const;
+const serviceExitCodes = { ok: 0, failed: 1, forced: 130 } as const;
 
 /**
  * Runs a service until it ends or is signaled. The first signal aborts it. A second one, or the deadline, forces an
@@ -31,12 +28,11 @@ export async function runService(
   main: (signal: AbortSignal) => Promise<void>,
   options: RunServiceOptions,
 ): Promise<number> {
-  const { deadlineMs = 10_000, logger = silentLogger, signals = ["SIGINT", "SIGTERM"], exit, children } = options;
+  const { deadlineMs = 10_000, logger = silentLogger, signals = ["SIGINT", "SIGTERM"], exit } = options;
   const abort = new AbortController();
   let deadline: NodeJS.Timeout | undefined;
   const force = (why: string): void => {
     logger.error("service.forced", { why });
-    children?.killAll();
     exit(serviceExitCodes.forced);
   };
   const onSignal = (signal: NodeJS.Signals): void => {
@@ -61,7 +57,6 @@ export async function runService(
     }
   } finally {
     abort.abort();
-    await children?.stopAll(Math.max(100, deadlineMs / 2));
     clearTimeout(deadline);
     for (const signal of signals) process.off(signal, onSignal);
     logger.info("service.stopped", { code });

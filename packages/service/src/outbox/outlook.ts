@@ -1,5 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
-import { decodeState } from "../journal/codec.ts";
+import { decodeState } from "../database/codec.ts";
 import { getCost, hasItemColumn, selectCosts } from "./compaction.ts";
 import type { OutboxReason } from "./types.ts";
 

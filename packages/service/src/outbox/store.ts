@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { type Clock, FatalError } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import { decodeState, encodeState } from "../journal/codec.ts";
+import { decodeState, encodeState } from "../database/codec.ts";
 import { compactCalls, compactionSchema, hashCallData, hasItemColumn } from "./compaction.ts";
 import type { Intent, OutboxItem, OutboxReason, OutboxResult, OutboxStatus } from "./types.ts";
 

@@ -4,9 +4,6 @@ export const MAX_DOMAIN_BODY_BYTES: number = 98_304;
 /** Maximum size of a sealed question or subject's message, before base64. */
 export const MAX_SEALED_QUESTION_BYTES: number = 65_536;
 
-/** Maximum size of a sealed consent, before base64. */
-export const MAX_SEALED_CONSENT_BYTES: number = 4_096;
-
 /** Maximum size of a sealed reply to a subject, before base64. */
 export const MAX_SEALED_REPLY_BYTES: number = 1_048_576;
 

@@ -35,7 +35,7 @@ type StatementTypedData = {
 type Kind = "presence" | "terms";
 
 /** The topic that statements of a kind are signed with. */
-export function statementTopic(kind: Kind): Hex {
+function statementTopic(kind: Kind): Hex {
   return keccak256(stringToBytes(`quorate/${kind}/v1`));
 }
 

@@ -153,7 +153,7 @@ export const factEvents: readonly FactEventName[] = every<FactEventName>({
 });
 
 /** Every transaction duty. */
-export const duties: readonly TransactionDuty[] = every<TransactionDuty>({
+const duties: readonly TransactionDuty[] = every<TransactionDuty>({
   decline: true,
   commit: true,
   "carry-commitments": true,

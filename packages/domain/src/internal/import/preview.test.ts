@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it } from "node:test";
 import type { ImportMapping } from "./mapping.ts";
-import { inspectRecords, previewRecords } from "./preview.ts";
+import { inspectRecords } from "./preview.ts";
 
 const mapping: ImportMapping = {
   version: 1,
@@ -24,26 +24,23 @@ const cases = [
   {
     option: "lines",
     rows: "E1,4,2026-06-30\nE2,9,2026-06-30\nTotal,20,\n",
-    advice: /`skipLines` or `keepLines` in the source/,
     ofSource: { skipLines: [4] },
     ofMapping: {},
   },
   {
     option: "timestamps",
     rows: "E1,4,2026-06-30T00:00:00Z\nE2,9,2026-06-30T00:00:00Z\n",
-    advice: /`timestamps` in the mapping/,
     ofSource: {},
     ofMapping: { timestamps: "days" },
   },
 ] as const;
 
-for (const { option, rows, advice, ofSource, ofMapping } of cases)
-  it(`an ambiguous ${option} is returned by inspectRecords, and rejected by previewRecords until it's set`, async () => {
+for (const { option, rows, ofSource, ofMapping } of cases)
+  it(`an ambiguous ${option} is reported until it's set`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-preview-"));
     const source = { format: "csv", path: join(folder.path, "pay.csv") } as const;
     writeFileSync(source.path, `id,pay,until\n${rows}`);
     assert.equal((await inspectRecords({ source, mapping })).doubts[0]?.option, option);
-    await assert.rejects(previewRecords({ source, mapping }), { code: "SOURCE_UNREADABLE", message: advice });
-    const preview = await previewRecords({ source: { ...source, ...ofSource }, mapping: { ...mapping, ...ofMapping } });
+    const preview = await inspectRecords({ source: { ...source, ...ofSource }, mapping: { ...mapping, ...ofMapping } });
     assert.deepEqual([preview.doubts, preview.rows, preview.values[0]?.total], [[], 2, "13"]);
   });

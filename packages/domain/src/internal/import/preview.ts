@@ -1,4 +1,3 @@
-import { FatalError } from "@quorate/core";
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs/internal";
 import { type Doubt, LEFT_OUT_REASONS, type LeftOut, type OpenTable } from "@quorate/tables/internal";
 import {
@@ -110,29 +109,9 @@ const MAX_PEOPLE = 5;
 const DIGITS = 18;
 
 /**
- * Reads a source as an import would, without changing anything.
+ * Reads a source as an import would, without changing anything, and returns every ambiguity.
  *
  * @param input With `definition`, the columns are also checked against the dataset.
- * @throws FatalError `MAPPING_INVALID` or `SOURCE_UNREADABLE`, without values in the message. Ambiguous lines, hidden
- *   rows or timestamps throw once no other ambiguity is left. Use {@link inspectRecords} to get those back instead.
- */
-export async function previewRecords(input: PreviewInput, signal?: AbortSignal): Promise<ImportPreview> {
-  const seen = await inspectRecords(input, signal);
-  const doubts = seen.doubts.filter(isAboutNotation);
-  const [other] = seen.doubts;
-  if (doubts.length > 0 || other === undefined) return { ...seen, doubts };
-  const option = other.option === "lines" ? "`skipLines` or `keepLines`" : `\`${other.option}\``;
-  const place = other.option === "timestamps" || other.option === "timeZone" ? "mapping" : "source";
-  throw new FatalError("SOURCE_UNREADABLE", `${other.question} Say it with ${option} in the ${place}.`);
-}
-
-function isAboutNotation(doubt: ImportDoubt): doubt is Doubt {
-  return ["encoding", "delimiter", "sheet", "decimal", "dates", "header"].includes(doubt.option);
-}
-
-/**
- * Like {@link previewRecords}, but returns every kind of ambiguity.
- *
  * @throws FatalError `MAPPING_INVALID` or `SOURCE_UNREADABLE`, without values in the message.
  */
 export async function inspectRecords(

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { nodeTransport } from "@quorate/chain/internal";
+import { rpcTransport } from "@quorate/chain";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { createPublicClient, custom, encodeFunctionResult, fallback, numberToHex, type PublicClient, pad } from "viem";
+import { createPublicClient, custom, encodeFunctionResult, numberToHex, type PublicClient, pad } from "viem";
 import { findOpening } from "../../actions/job-logs.ts";
 import { listAgents } from "../../actions/list-agents.ts";
 import type { MarketClient } from "../../client/market-client.ts";
@@ -143,7 +143,7 @@ test("uses the configured range limit, or else that of a known RPC provider", as
         return Response.json({ error });
       }
     };
-    const transport = fallback([nodeTransport(url, { limits, fetchFn })], { retryCount: 0 });
+    const transport = rpcTransport([url], { limits, createFetch: () => fetchFn });
     const known = { ...client, public: createPublicClient({ transport }) as PublicClient };
     await assertCode(search(known, 1, { maxRequests: 2 }), "SEARCH_INCOMPLETE");
     return ranges.map(([from, to]) => to - from + 1);

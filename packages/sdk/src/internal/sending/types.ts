@@ -1,5 +1,4 @@
 import type { Address, Hex, TransactionReceipt } from "viem";
-import type { ContractRefused } from "../../errors/errors.ts";
 
 /** A contract call that any account can send, as returned by the `encode…` functions. */
 export type EncodedCall = {
@@ -44,28 +43,8 @@ export type WriteOptions = {
 /** The result of a write action. */
 export type WriteResult = { readonly hash: Hex; readonly receipt: TransactionReceipt };
 
-/**
- * The parameters of an action's `encode…` function: its own plus the market's address, without write options.
- */
+/** The parameters of an action's `encode…` function: its own plus the market's address, without write options. */
 export type Encodable<Parameters> = Omit<Parameters, keyof WriteOptions> & {
   /** Address of the `JobMarket` contract. */
   readonly market: Address;
 };
-
-/** Error codes that a write action can throw, other than contract reverts. */
-export type WriteErrorCode =
-  | "WALLET_MISSING"
-  | "WALLET_REFUSED"
-  | "WRONG_CHAIN"
-  | "CONTRACT_MISSING"
-  | "FEE_ABOVE_LIMIT"
-  | "NODE_UNREACHABLE"
-  | "TRANSACTION_REJECTED"
-  | "TRANSACTION_UNKNOWN"
-  | "TRANSACTION_REPLACED"
-  | "TRANSACTION_REVERTED";
-
-/** Errors that a chain read can throw. */
-export type ReadErrorType =
-  | ContractRefused
-  | { readonly code: "NODE_UNREACHABLE" | "NODE_REFUSED" | "CONTRACT_ERROR_UNKNOWN" | "CONTRACT_ANSWER_UNKNOWN" };

@@ -1,11 +1,7 @@
 import { type Abi, type AbiFunction, type AbiParameterToPrimitiveType, type Address, encodeFunctionData } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
-import type { ContractRefused } from "../../errors/errors.ts";
 import { type SendOptions, sendCall } from "./send-call.ts";
-import type { Encodable, EncodedCall, WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
-
-/** The errors of an action that sends one call: a contract revert, or an error with one of these codes. */
-export type WriteError = ContractRefused | { readonly code: WriteErrorCode };
+import type { Encodable, EncodedCall, WriteOptions, WriteResult } from "./types.ts";
 
 /** An action's `encode…` function. It takes the action's parameters plus the market's address. */
 export type Encode<Parameters> = (parameters: Encodable<Parameters>) => EncodedCall;

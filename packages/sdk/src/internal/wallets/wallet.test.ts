@@ -6,7 +6,7 @@ import { createPublicClient, createWalletClient, custom, HttpRequestError, RpcRe
 import { sendJournaled } from "../../actions/paying/pay-and-send.ts";
 import { withdraw } from "../../actions/withdraw.ts";
 import type { MarketClient } from "../../client/market-client.ts";
-import { deriveRequesterSecret } from "../../requester/storage/derive-job-keys.ts";
+import { deriveRequesterSecrets } from "../../requester/storage/derive-job-keys.ts";
 import { NOTE_ADDRESS, sendCall } from "../sending/send-call.ts";
 import type { SendProgress } from "../sending/send-journal.ts";
 import { getWalletCapabilities } from "./wallet-capabilities.ts";
@@ -198,11 +198,11 @@ test("an unanswered request stays in the journal when its repetition is refused"
 test("derives no keys from the empty signature of a Safe that signs on chain", async () => {
   const client = connect({ eth_signTypedData_v4: () => "0x" });
   markSignaturesPrivate(client.wallet as object);
-  await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");
+  await assertCode(deriveRequesterSecrets(client), "WALLET_NOT_DETERMINISTIC");
 });
 
 test("never asks a remote wallet for the signature that job keys come from", async () => {
   const client = connect({ eth_signTypedData_v4: () => assert.fail("it was asked to sign") });
   Object.assign(client.wallet?.transport ?? {}, { url: "https://signer.example" });
-  await assertCode(deriveRequesterSecret(client), "SIGNATURE_NOT_PRIVATE");
+  await assertCode(deriveRequesterSecrets(client), "SIGNATURE_NOT_PRIVATE");
 });

@@ -107,7 +107,7 @@ export function findTermsProblem(
 }
 
 /** The error for a problem from {@link findTermsProblem}. */
-export function termsNotTaken(problem: string): FatalError {
+function termsNotTaken(problem: string): FatalError {
   return new FatalError(
     "TERMS_NOT_TAKEN",
     `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,

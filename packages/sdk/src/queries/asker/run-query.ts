@@ -96,7 +96,7 @@ export async function runQuery(
  * The first step of {@link runQuery}: sends the query with its consent, and returns the provider's quote. Nothing is
  * paid.
  */
-export async function getQueryQuote(
+async function getQueryQuote(
   client: QueryClient,
   parameters: RunQueryParameters,
   options: RunQueryOptions = {},

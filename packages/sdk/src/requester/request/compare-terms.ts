@@ -190,7 +190,7 @@ function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number |
  * Rounds a price in base units up to three significant digits, which is easy to type and leaves room for a slightly
  * larger package.
  */
-export function roundPrice(price: bigint): bigint {
+function roundPrice(price: bigint): bigint {
   const unit = 10n ** BigInt(Math.max(0, price.toString().length - 3));
   return ((price + unit - 1n) / unit) * unit;
 }

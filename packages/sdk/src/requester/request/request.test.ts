@@ -17,7 +17,7 @@ import { privateKeyToAccount } from "viem/accounts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { makePackage } from "../../programs/make-package.ts";
 import { previewPackage } from "../../programs/preview-package.ts";
-import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "../storage/derive-job-keys.ts";
+import { deriveJobKeys, deriveRequesterSecrets } from "../storage/derive-job-keys.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { JobOptions } from "./job-options.ts";
 
@@ -118,7 +118,7 @@ const spellings: readonly ((signature: Hex) => Hex)[] = [
 async function encodeSignature(client: MarketClient): Promise<Hex> {
   let seen: Hex | undefined;
   const wallet = { account, signTypedData: async (data: never) => (seen = await account.signTypedData(data)) };
-  await deriveRequesterSecret({ ...client, wallet } as never);
+  await deriveRequesterSecrets({ ...client, wallet } as never);
   return seen as Hex;
 }
 
@@ -129,8 +129,8 @@ function createClient(signTypedData?: (data: never) => Promise<Hex>): MarketClie
 }
 
 test("derived keys are recoverable, and differ by job and market", async () => {
-  const secret = await deriveRequesterSecret(createClient());
-  assert.deepEqual(await deriveRequesterSecret(createClient()), secret);
+  const [secret] = await deriveRequesterSecrets(createClient());
+  assert.deepEqual((await deriveRequesterSecrets(createClient()))[0], secret);
   const keys = await deriveJobKeys(secret, 1n, testDomain);
   assert.deepEqual(await deriveJobKeys(secret, 1n, testDomain), keys);
   assert.equal(encryptionPublicKey(keys.encryption.privateKey), keys.encryption.publicKey);
@@ -151,7 +151,6 @@ test("a wallet key gives the same secret for every encoding of its signature", a
     spellings.map(async (spell) => {
       const client = createClient(async (data) => spell(await account.signTypedData(data)));
       const secrets = await deriveRequesterSecrets(client);
-      assert.deepEqual(await deriveRequesterSecret(client), secrets[0]);
       return secrets.map((secret) => bytesToHex(secret));
     }),
   );
@@ -170,5 +169,5 @@ test("a wallet key gives the same secret for every encoding of its signature", a
 test("rejects a nondeterministic wallet before any key depends on it", async () => {
   let calls = 0;
   const client = createClient(async () => testHash(++calls));
-  await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");
+  await assertCode(deriveRequesterSecrets(client), "WALLET_NOT_DETERMINISTIC");
 });

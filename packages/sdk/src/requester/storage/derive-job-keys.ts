@@ -45,27 +45,16 @@ const secretTypes = {
 } as const;
 
 /**
- * Derives the requester's secret from a wallet signature, so that the wallet alone can recover the keys of all its
+ * Derives the requester's secrets from a wallet signature, so that the wallet alone can recover the keys of all its
  * jobs. The wallet must sign deterministically (RFC 6979), which is checked by signing twice.
  *
  * Warning: any site that gets this signature can read all of the requester's past and future jobs with derived keys in
  * this market. The EIP-712 domain name shows users what they're signing.
  *
- * @returns 32 secret bytes, which are the same in any wallet app with this key.
+ * @returns The secret for new jobs, which is the same in any wallet app with this key. Then those from other encodings
+ *   of the signature, on which stored jobs may depend, so pass all of them to `createRequester`.
  * @throws FatalError `SIGNATURE_NOT_PRIVATE` or `WALLET_NOT_DETERMINISTIC` (use random keys and back up the key store
  *   instead), `WALLET_MISSING`.
- */
-export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8Array> {
-  const [secret] = await deriveRequesterSecrets(client);
-  return secret;
-}
-
-/**
- * Like {@link deriveRequesterSecret}, but also returns the secrets that earlier versions derived from other encodings
- * of the signature. Old jobs may depend on those, so pass all of them to `createRequester`.
- *
- * @returns The secret for new jobs, then those for old ones.
- * @throws The errors of `deriveRequesterSecret`.
  */
 export async function deriveRequesterSecrets(client: MarketClient): Promise<readonly [Uint8Array, ...Uint8Array[]]> {
   const account = requireAccount(client);
@@ -142,7 +131,7 @@ function withTopBit(bytes: Uint8Array): Hex {
 /**
  * Derives one job's keys from the secret with HKDF-SHA256, salted with the market and nonce.
  *
- * @param secret From `deriveRequesterSecret`.
+ * @param secret From `deriveRequesterSecrets`.
  * @param nonce The request's nonce. It must be 32 random bytes, because a package key must never be reused, even on
  *   another machine.
  */

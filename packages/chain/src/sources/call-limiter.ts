@@ -1,48 +1,6 @@
 import type { NodeLimits } from "@quorate/core/internal";
-import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
 import { getCallWeights, getPresetLimits } from "./limits.ts";
 import { getRateLimiter, type TakeOptions } from "./rate-limiter.ts";
-
-/**
- * viem's `http` transport with adaptive rate limiting. All requests from a process to one endpoint share the limits,
- * and transactions have priority.
- *
- * @param config The options of `http`, plus known limits and a signal that aborts all calls.
- */
-export function nodeTransport(
-  url: string,
-  { limits, signal: ofAll, retryCount = 3, ...config }: NodeTransportConfig = {},
-): HttpTransport {
-  const limit = createCallLimiter(url, limits);
-  const plain = http(url, { ...config, retryCount: 0 });
-  return (parameters) => {
-    const inner = plain({ ...parameters, retryCount: 0 });
-    const { key, name, type, retryDelay, timeout, methods } = inner.config;
-    return createTransport(
-      {
-        key,
-        name,
-        type,
-        retryCount,
-        ...(retryDelay === undefined ? {} : { retryDelay }),
-        ...(timeout === undefined ? {} : { timeout }),
-        ...(methods === undefined ? {} : { methods }),
-        request: ({ method, params }, options) => {
-          const own = options?.signal ?? undefined;
-          const signal = own && ofAll ? AbortSignal.any([own, ofAll]) : (own ?? ofAll);
-          const send = (): Promise<unknown> => inner.request({ method, params } as never, { ...options, signal });
-          return limit(method, send, { signal, isUnbatched: !config.batch }) as never;
-        },
-      },
-      { ...inner.value, logRange: getKnownLogRange(url, limits) },
-    ) as ReturnType<HttpTransport>;
-  };
-}
-
-type NodeTransportConfig = HttpTransportConfig & {
-  readonly limits?: NodeLimits | undefined;
-  readonly signal?: AbortSignal;
-};
 
 /** Sends a call once the endpoint's rate limit admits it. */
 export type CallLimiter = (method: string, send: () => Promise<unknown>, options: TakeOptions) => Promise<unknown>;
@@ -75,7 +33,7 @@ export type KnownLogRange = {
 /**
  * Returns the known log range of a viem client's first RPC endpoint.
  *
- * @param transport The client's `transport`. Only a {@link nodeTransport}, or a `fallback` that starts with one, has a
+ * @param transport The client's `transport`. Only an `rpcTransport`, or a `fallback` that starts with one, has a
  *   range.
  */
 export function logRangeOf(transport: object | undefined): KnownLogRange {
