@@ -6,12 +6,13 @@ import { slugify } from "./docs/markdown.ts";
 import { findStaleQuotes } from "./docs/quotes.ts";
 import { checkMain } from "./lib/check.ts";
 import { isTestFile, repositoryFiles } from "./lib/files.ts";
-import { exportsOf, loadProgram, publicEntries } from "./lib/program.ts";
+import { exportsOf, loadProgram, packedEntries } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
 
 /** Text that must not appear in the repository, written so that this file doesn't match. */
 const FORBIDDEN: readonly { readonly pattern: RegExp; readonly what: string }[] = [
   { pattern: /\b(TO[D]O|FIX[M]E|HA[C]K|XX[X])\b/, what: "an unfinished note" },
+  { pattern: /@deprecate[d]\b/, what: "a deprecated name, which has to go with its upgrade step" },
   { pattern: /(^|[\s"'`(=])\/(root|home\/[a-z]+)\/[\w.]/, what: "a path in someone's home directory" },
 ];
 const TEXT = /\.(md|ts|tsx|mjs|js|sol|json|jsonc|sh|yml|yaml|html|css|svg|circom)$/;
@@ -87,15 +88,13 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
     if (declaration === undefined || source === undefined || source.fileName.includes("/node_modules/")) return [];
     const line = source.getLineAndCharacterOfPosition(declaration.getStart()).line + 1;
     const where = `${relative(root, source.fileName)}:${line}: ${symbol.name}`;
-    // An old name only has to say what replaces it.
-    const isDeprecated = symbol.getJsDocTags().some(({ name, text }) => name === "deprecated" && text !== undefined);
-    return isDeprecated || symbol.getDocumentationComment(checker).length > 0 ? [] : [`${where} has no doc comment`];
+    return symbol.getDocumentationComment(checker).length > 0 ? [] : [`${where} has no doc comment`];
   });
 }
 
 /** Reports undocumented exports, broken links, stale quotes and forbidden text. */
 export function checkDocs(): readonly string[] {
-  const entries = publicEntries().map(({ file }) => file);
+  const entries = packedEntries().map(({ file }) => file);
   const files = repositoryFiles().filter((file) => TEXT.test(file) && !UNCHECKED.test(file));
   const pages = files.filter((file) => file.endsWith(".md"));
   const program = loadProgram(entries);

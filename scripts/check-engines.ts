@@ -136,7 +136,9 @@ function checkEngines(): readonly string[] {
   const findings: string[] = [];
   // The oldest Node comes first, since its errors add files to the next.
   const groups = new Map<string, string[]>([[OLDEST, []]]);
-  for (const name of [...publicPackages(), "cli"].filter((name) => existsSync(join(root, "packages", name, "src")))) {
+  for (const name of [...publicPackages(), "cli", "devnet"].filter((name) =>
+    existsSync(join(root, "packages", name, "src")),
+  )) {
     const folder = `packages/${name}`;
     const range = lockfile.packages[folder]?.engines?.node ?? "";
     if (!(range in LINES))

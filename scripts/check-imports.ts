@@ -35,15 +35,6 @@ const SDK_LAYERS = [
   ["load", "orders"],
   ["connect"],
 ];
-/** The files of `legacy/` that today's code may import, by package. Entry points also re-export its deprecated names. */
-const LEGACY_GATEWAYS: Readonly<Record<string, readonly string[]>> = {
-  cli: ["deprecated-flags", "encrypt-jobs", "needs-bundling", "runs", "sign-roster", "unlock-key"],
-  "receipt-check": ["released-verifiers"],
-  relay: ["released-store"],
-  runtimes: ["needs-backports"],
-  sdk: ["loader/index", "map-tasks", "markets", "released-packages", "runs"],
-  tables: ["index"],
-};
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
 const SDK_IN_BROWSERS = "actions|certificates|draws|jobs|orders|requester|tasks";
@@ -76,32 +67,26 @@ function listEntryPoints(at: string, name: string): string[] {
   return entries.map(({ file }) => `^${posix.join("packages", name, file)}$`);
 }
 
-function createLegacyRule(at: string, name: string): IForbiddenRuleType {
-  const legacy = `^packages/${name}/src/legacy/`;
-  const names = LEGACY_GATEWAYS[name] ?? [];
-  const gateways = names.map((file) => `${legacy}${file}[.]ts$`);
-  return rule(
-    `import legacy code through a gateway (${names.join(", ") || "none yet"}), or add one to LEGACY_GATEWAYS`,
-    { path: `^packages/${name}/`, pathNot: [TESTS, legacy, ...listEntryPoints(at, name)] },
-    { path: legacy, pathNot: [TESTS, ...gateways] },
-  );
-}
-
-/** `legacy/`, and the entry points that are in no folder, stand outside the SDK's layers. Every other file is in one. */
+/** The script loader and the entry points that are in no folder stand outside the SDK's layers. Other files don't. */
 function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
   const sdk = "^packages/sdk/src/";
   const inFolders = (folders: readonly string[]): string => `${sdk}(${folders.join("|")})/`;
+  // A folder's internal entry point includes its public one.
+  const toPublicEntry = (unit: string): string => `${sdk}(${unit === "requester" ? "steps" : unit})[.]ts$`;
 
   const downward = SDK_LAYERS.flatMap((layer, at) =>
     layer.map((unit) =>
       rule(
         "imports of the SDK point down: see docs/contribute/architecture.md",
         { path: inFolders([unit]), pathNot: TESTS },
-        { path: sdk, pathNot: inFolders([unit, "legacy", ...SDK_LAYERS.slice(0, at).flat()]) },
+        {
+          path: sdk,
+          pathNot: [inFolders([unit, "legacy/loader", ...SDK_LAYERS.slice(0, at).flat()]), toPublicEntry(unit)],
+        },
       ),
     ),
   );
-  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(["legacy", ...SDK_LAYERS.flat()])] };
+  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(["legacy/loader", ...SDK_LAYERS.flat()])] };
   return [...downward, rule("the file is in no layer of the SDK", outside, {})];
 }
 
@@ -133,7 +118,6 @@ const listRules = (at: string): IForbiddenRuleType[] => [
     { path: "^(scripts|bench|test)/" },
   ),
   ...listSdkRules(packageNames(at).includes("sdk") ? listEntryPoints(at, "sdk") : []),
-  ...packageNames(at).map((name) => createLegacyRule(at, name)),
   rule("tests are for tests only", { path: "^packages/", pathNot: TESTS }, { path: TESTS }),
   rule("there is no such file or export", {}, { couldNotResolve: true, pathNot: String.raw`\?url$` }),
   rule("imports go in a circle", {}, { circular: true }),

@@ -11,6 +11,7 @@ import { compareInvariants, compareProperties } from "./check-claims.ts";
 import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
 import { dropGuarded, findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, findUnknownCodes, renderPage } from "./check-errors.ts";
+import { findUnshown } from "./check-exports.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
 import { checkLicenses, isAllowed } from "./check-licenses.ts";
@@ -102,11 +103,10 @@ describe("imports", () => {
     const forms = {
       shareOf: 'import { shareOf as part } from "@quorate/core";',
       escrowOf: 'export { escrowOf } from "@quorate/core";',
-      completeWishes: 'const { completeWishes } = await import("@quorate/sdk");',
+      completeJobOptions: 'const { completeJobOptions } = await import("@quorate/sdk");',
       defaultCarrierFee: 'import * as core from "@quorate/core"; core.defaultCarrierFee(1n);',
       "10000n": "const fee = (price * 500n) / 10_000n;",
       collectOffers: "for await (const offer of client.requester.collectOffers(jobId));",
-      map: "requester.map(parameters);",
     };
     for (const path of ["packages/cli/src/a.ts", "packages/web/app/A.tsx", "packages/devnet/src/a.ts"]) {
       for (const [name, code] of Object.entries(forms)) {
@@ -147,10 +147,7 @@ describe("imports", () => {
   });
 
   it("lets only the RPC client build a transport from a URL", () => {
-    for (const code of [
-      'import {\n  custom,\n  http as web,\n} from "viem";',
-      'import { nodeTransport } from "@quorate/chain";',
-    ]) {
+    for (const code of ['import {\n  custom,\n  http as web,\n} from "viem";', 'import { webSocket } from "viem";']) {
       assert.match(checkTransports("packages/sdk/src/a.ts", code).join(), /use rpcTransport/);
       assert.deepEqual(checkTransports("packages/chain/src/sources/a.ts", code), []);
     }
@@ -190,7 +187,7 @@ describe("imports", () => {
       "sdk/src/draws/a.ts": 'import "../rules/a.ts";',
       "sdk/src/rules/a.ts": "",
       "sdk/src/index.ts": 'import "./jobs/run.ts";',
-      "sdk/src/legacy/a.ts": 'import "../jobs/run.ts";',
+      "sdk/src/legacy/loader/a.ts": 'import "../jobs/run.ts";',
     };
     assert.deepEqual(
       (await findings(sources)).map((finding) => finding.replaceAll("packages/sdk/src/", "").split(":")[0]),
@@ -200,23 +197,6 @@ describe("imports", () => {
         "loose.ts → client/a.ts",
         "requester/up.ts → jobs/run.ts",
       ],
-    );
-  });
-
-  it("lets only entry points, tests and legacy code import legacy code past its gateways", async () => {
-    const sources = {
-      "tables/src/legacy/index.ts": 'import "./old.ts";',
-      "tables/src/legacy/old.ts": "",
-      "tables/src/index.ts": 'import "./legacy/old.ts";',
-      "tables/src/a.test.ts": 'import "./legacy/old.ts";',
-      "tables/src/through.ts": 'import "./legacy/index.ts";',
-      "tables/src/past.ts": 'import "./legacy/old.ts";',
-      "wire/src/legacy/index.ts": "",
-      "wire/src/unlisted.ts": 'import "./legacy/index.ts";',
-    };
-    assert.deepEqual(
-      (await findings(sources)).map((finding) => finding.replaceAll("packages/", "").split(":")[0]),
-      ["tables/src/past.ts → tables/src/legacy/old.ts", "wire/src/unlisted.ts → wire/src/legacy/index.ts"],
     );
   });
 
@@ -437,8 +417,6 @@ describe("TypeScript checks", () => {
     const file = put(
       "entry.ts",
       `export function bare(): void {}
-      /** @deprecated Use add. */
-      export const old: number = 1;
       /** Adds. */
       export function add(a: number, b: number): number { return a + b; }`,
     );
@@ -501,6 +479,14 @@ describe("TypeScript checks", () => {
     assert.equal(renderPage(uses, page), page);
   });
 
+  it("report a public value that the manual doesn't show", () => {
+    const surface = { sdk: ["connect", "connectAll", "type Options"], abi: ["tokenAbi"] };
+    assert.match(
+      findUnshown(surface, "Call `connect(options)`.").join("\n"),
+      /^sdk: no user doc shows connectAll,[^\n]*$/,
+    );
+  });
+
   it("follow exports through aliases", () => {
     put("inner.ts", "export const one: number = 1;\nexport type T = number;");
     const file = put("entry.ts", 'export * from "./inner.ts"; export { one as two } from "./inner.ts";');
@@ -522,11 +508,11 @@ describe("texts", () => {
   });
 
   it("snapshots are compared line by line, showing additions and removals", () => {
-    const record = "test/vectors/exports/core.json";
+    const record = "test/vectors/exports.json";
     const text = readFileSync(join(root, record), "utf8");
     assert.deepEqual(keepFiles({ [record]: text }, false), []);
-    const [finding = ""] = keepFiles({ [record]: text.replace('"BPS"', '"NEW"') }, false);
-    assert.match(finding, /core\.json is not current.*\n {2}- "BPS",\n {2}\+ "NEW",$/);
+    const [finding = ""] = keepFiles({ [record]: text.replace('"termsOf"', '"NEW"') }, false);
+    assert.match(finding, /exports\.json is not current.*\n {2}- "termsOf",?\n {2}\+ "NEW",?$/);
   });
 
   it("reports links to missing files and headings, ignoring code and external sites", () => {

@@ -4,7 +4,6 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
-import { ExitCode } from "../packages/cli/src/framework/exit-codes.ts";
 import { relocateLinks } from "./docs/markdown.ts";
 import { isMain, readOptions } from "./lib/check.ts";
 import { buildCommand } from "./lib/command.ts";
@@ -46,7 +45,7 @@ export async function packPackages(
     for (const name of names.filter((each) => each !== COMMAND && each !== SLIM)) staged.push(await stage(name, work));
     if (names.includes(COMMAND)) {
       await buildCommand(join(work, COMMAND));
-      staged.push(join(work, COMMAND), underFormerName(join(work, COMMAND)));
+      staged.push(join(work, COMMAND));
     }
     return [...packed, ...npmPack(staged, resolve(destination))];
   } finally {
@@ -79,24 +78,6 @@ function npmPack(folders: readonly string[], destination: string): readonly Pack
 /** Folder names of the packages that users install: those not marked private. */
 export function publicPackages(): readonly string[] {
   return packageNames().filter((name) => readManifest(join(root, "packages", name)).private !== true);
-}
-
-/** In the first release the CLI was `@quorate/cli`, which exported its exit codes. */
-function underFormerName(command: string): string {
-  const target = `${command}-cli`;
-  cpSync(command, target, { recursive: true, filter: (path) => path !== join(command, "packages", "node_modules") });
-  const { files = [], ...manifest } = readManifest(command);
-  const index = { types: "./index.d.ts", default: "./index.js" };
-  const own = { name: "@quorate/cli", exports: { ".": index, "./package.json": "./package.json" } };
-  writeFileSync(
-    join(target, "package.json"),
-    JSON.stringify({ ...manifest, ...own, files: [...files, "index.js", "index.d.ts"] }),
-  );
-  const codes = JSON.stringify(ExitCode);
-  writeFileSync(join(target, "index.js"), `export const ExitCode = ${codes};\n`);
-  const type = "export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];";
-  writeFileSync(join(target, "index.d.ts"), `export declare const ExitCode: Readonly<${codes}>;\n${type}\n`);
-  return target;
 }
 
 async function stageSlim(target: string): Promise<string> {

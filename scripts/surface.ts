@@ -8,6 +8,6 @@ import { checkReferences } from "./docs/references.ts";
 
 // The first check loads everything that the others need.
 test("every error code has a cause and a remedy", () => assert.deepEqual(checkErrors(false), []));
-test("exported names match the snapshot", () => assert.deepEqual(checkExports(false), []));
+test("public exports are documented, and match the snapshot", () => assert.deepEqual(checkExports(false), []));
 test("the generated references are current", async () => assert.deepEqual(await checkReferences(false), []));
 test("documentation is complete", () => assert.deepEqual(checkDocs(), []));

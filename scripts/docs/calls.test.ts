@@ -12,8 +12,6 @@ const SOURCE = `type Request = {
   readonly program: string;
   /** More paths. */
   readonly data?: string | readonly string[] | undefined;
-  /** @deprecated Use data. */
-  readonly input?: string;
 };
 type Connection = {
   estimate(id: string, request: Request): void;
@@ -23,7 +21,7 @@ type Connection = {
 export declare function connect(): Promise<Connection>;
 `;
 
-test("the page of SDK calls describes each current member once, with an example from the guides", (t) => {
+test("the page of SDK calls describes each member once, with an example from the guides", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-calls-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const file = join(folder, "index.ts");
@@ -43,5 +41,5 @@ test("the page of SDK calls describes each current member once, with an example 
     "`request`, as for [`runJob`](#runjob).",
   ])
     assert.equal(page.split("\n").filter((each) => each === line).length, 1, line);
-  assert.doesNotMatch(page, /input|exit|length/);
+  assert.doesNotMatch(page, /exit|length/);
 });

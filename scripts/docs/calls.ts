@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
-import { exportsOf, loadProgram, publicEntries } from "../lib/program.ts";
+import { exportsOf, loadProgram, packedEntries } from "../lib/program.ts";
 import { root } from "../lib/workspace.ts";
 import { banner, code, inline, joinBlocks, slugify, table } from "./markdown.ts";
 import { formatComment } from "./schema.ts";
@@ -30,13 +30,12 @@ function getResult({ checker }: Page, signature: ts.Signature): ts.Type {
   return checker.getAwaitedType(type) ?? type;
 }
 
-/** The current members of an object, or of a list's items. Strings and other built-in types have none. */
+/** The members of an object, or of a list's items. Strings and other built-in types have none. */
 function listMembers(type: ts.Type): readonly ts.Symbol[] {
   const defined = type.getNonNullableType();
   return (defined.getNumberIndexType() ?? defined)
     .getProperties()
-    .filter(({ declarations }) => !declarations?.[0]?.getSourceFile().isDeclarationFile)
-    .filter((member) => !member.getJsDocTags().some(({ name }) => name === "deprecated"));
+    .filter(({ declarations }) => !declarations?.[0]?.getSourceFile().isDeclarationFile);
 }
 
 /** A member's type as the source spells it, without `readonly` and `undefined`. */
@@ -133,7 +132,7 @@ export function renderCalls(checker: ts.TypeChecker, connect: ts.Symbol, guides:
 
 /** The reference of the SDK's main calls. */
 export function renderSdkCalls(): string {
-  const program = loadProgram(publicEntries().map(({ file }) => file));
+  const program = loadProgram(packedEntries().map(({ file }) => file));
   const connect = exportsOf(program, join(root, "packages/sdk/src/index.ts")).find(({ name }) => name === "connect");
   if (connect === undefined) throw new Error("The SDK doesn't export connect");
 

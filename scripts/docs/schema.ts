@@ -1,9 +1,11 @@
 // A zod schema as JSON Schema and as a table. The schema gives types, limits and defaults. The doc comments of the
 // TypeScript type that it parses to give the descriptions, so editors and the reference show the same words.
+import { join } from "node:path";
 import ts from "typescript";
 import * as z from "zod";
 import { prettyJson } from "../lib/check.ts";
-import { exportsOf, loadProgram, publicEntries } from "../lib/program.ts";
+import { exportsOf, loadProgram, packedEntries } from "../lib/program.ts";
+import { root } from "../lib/workspace.ts";
 import { code } from "./markdown.ts";
 
 /** The parts of JSON Schema that are read here. */
@@ -29,7 +31,7 @@ export type JsonSchema = {
 /** A member of an object at any depth. `[]` in its path stands for any item, and `*` for any key. */
 export type Member = { readonly path: string; readonly schema: JsonSchema; readonly isRequired: boolean };
 
-const getProgram = (): ts.Program => loadProgram(publicEntries().map(({ file }) => file));
+const getProgram = (): ts.Program => loadProgram(packedEntries().map(({ file }) => file));
 
 /** Amounts are decimal strings in JSON. */
 const copyAsJson = (value: unknown): unknown => JSON.parse(prettyJson(value));
@@ -46,11 +48,12 @@ export function formatComment(parts: readonly ts.SymbolDisplayPart[]): string {
 
 function findType(packageName: string, name: string): ts.Type {
   const program = getProgram();
-  const found = publicEntries()
-    .filter((entry) => entry.package === packageName)
-    .flatMap(({ file }) => exportsOf(program, file))
+  const found = program
+    .getSourceFiles()
+    .filter(({ fileName }) => fileName.startsWith(join(root, "packages", packageName, "src")))
+    .flatMap(({ fileName }) => exportsOf(program, fileName))
     .find((each) => each.name === name);
-  if (found === undefined) throw new Error(`@quorate/${packageName} doesn't export the type ${name}`);
+  if (found === undefined) throw new Error(`packages/${packageName} has no type ${name}`);
   const checker = program.getTypeChecker();
   const type = checker.getDeclaredTypeOfSymbol(found.symbol);
   // A generic type stands for the union of all its variants.

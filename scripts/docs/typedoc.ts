@@ -1,4 +1,4 @@
-// TypeDoc's pages for the site, with every export of the libraries.
+// TypeDoc's pages for the site, with the public entry points of the package `quorate`.
 import { join, posix } from "node:path";
 import { ALL_LIBRARIES } from "../lib/libraries.ts";
 import { publicEntries } from "../lib/program.ts";
@@ -8,7 +8,7 @@ import { root } from "../lib/workspace.ts";
 function listEntries(libraries: readonly string[]): readonly { specifier: string; file: string }[] {
   return libraries.flatMap((name) =>
     publicEntries()
-      .filter((entry) => entry.package === name && !entry.subpath.startsWith("./internal"))
+      .filter((entry) => entry.package === name)
       .map(({ subpath, file }) => ({ specifier: posix.join("quorate", name, subpath), file })),
   );
 }

@@ -4,7 +4,7 @@ import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
 import { addLicenseAndScript, compiledEntry, compileImports, compilePackage, writeFiles } from "./emit.ts";
 import { collectInterfaces } from "./interfaces.ts";
-import { entriesOf, readManifest, root } from "./workspace.ts";
+import { entriesOf, isInternal, readManifest, root } from "./workspace.ts";
 
 /** The SDK with everything it needs for jobs, certificates and receipts. All MIT. */
 export const SDK_LIBRARIES: readonly string[] = [
@@ -22,10 +22,16 @@ export const SDK_LIBRARIES: readonly string[] = [
 /** With the interpreters and the prover, whose large files the command line brings anyway. */
 export const ALL_LIBRARIES: readonly string[] = [...SDK_LIBRARIES, "proofs", "runtimes"];
 
-/** Only servers import these, and their types need `@types/pg`. */
-const SERVER_ENTRIES = ["./postgres/driver"];
+/** The files that the manual names by their path. */
+const FILE_EXPORTS = [
+  "./contracts/*",
+  "./packages/proofs/artifacts/*",
+  "./packages/receipt-check/quorate-receipt.js",
+  "./packages/sdk/quorate-result.js",
+  "./package.json",
+];
 /** What is under the GPL in the SDK's libraries, or imports GPL code. A package without `proofs` leaves it out. */
-const GPL_ENTRIES = ["./abi/artifacts", "./sdk/internal/checks", "./sdk/queries"];
+const GPL_ENTRIES = ["./abi/artifacts", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
 /** `connect` imports the checks on demand. Without `proofs`, a bundler couldn't resolve what they import. */
 const NO_CHECKS = 'throw Object.assign(new Error("@quorate/proofs is missing"), { code: "ERR_MODULE_NOT_FOUND" });\n';
@@ -66,7 +72,7 @@ export async function addLibraries(
     })),
   );
   const exported = entries
-    .filter(({ subpath }) => !SERVER_ENTRIES.includes(subpath))
+    .filter(({ subpath }) => !isInternal(subpath))
     .filter(({ subpath }) => hasGpl || !GPL_ENTRIES.includes(subpath));
   const scripts = new Map(entries.map(({ subpath, entry }) => [`@quorate/${subpath.slice(2)}`, entry.default]));
   for (const name of names) {
@@ -91,9 +97,7 @@ export async function addLibraries(
   const manifest = readManifest(target);
   const exports = {
     ...Object.fromEntries(exported.map(({ subpath, entry }) => [subpath, entry])),
-    "./contracts/*": "./contracts/*",
-    "./packages/*": "./packages/*",
-    "./package.json": "./package.json",
+    ...Object.fromEntries(FILE_EXPORTS.map((path) => [path, path])),
   };
   const files = ["contracts", "packages", ...(manifest.files ?? []).filter((file) => !/^!?packages\//.test(file))];
   writeFileSync(join(target, "package.json"), `${JSON.stringify({ ...manifest, exports, files }, undefined, 2)}\n`);

@@ -3,13 +3,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
-import { entriesOf, packageNames, readManifest, root } from "./workspace.ts";
+import { entriesOf, isInternal, packageNames, readManifest, root } from "./workspace.ts";
 
 /** An entry point: its package's folder under `packages/`, its subpath (`.` or `./node`) and its absolute path. */
 export type Entry = { readonly package: string; readonly subpath: string; readonly file: string };
 
-/** Entry points that users can import: those of all packages but the private ones. */
-export function publicEntries(): readonly Entry[] {
+/** The entry points of all packages that are packed, with the internal ones. */
+export function packedEntries(): readonly Entry[] {
   return packageNames().flatMap((name) => {
     const folder = join(root, "packages", name);
     const manifest = readManifest(folder);
@@ -18,6 +18,11 @@ export function publicEntries(): readonly Entry[] {
       .map(({ subpath, file }) => ({ package: name, subpath, file: join(folder, file) }))
       .filter(({ file }) => /\.m?tsx?$/.test(file) && existsSync(file));
   });
+}
+
+/** The entry points that users can import. */
+export function publicEntries(): readonly Entry[] {
+  return packedEntries().filter(({ subpath }) => !isInternal(subpath));
 }
 
 let loaded: ts.Program | undefined;

@@ -37,6 +37,11 @@ export function readManifest(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
+/** Whether an entry point is only for Quorate's own packages. */
+export function isInternal(subpath: string): boolean {
+  return subpath.split("/").includes("internal");
+}
+
 /** Entry points of a package as its `exports` list them: subpath (`.` or `./node`) with the source file it names. */
 export function entriesOf(manifest: Manifest): readonly { readonly subpath: string; readonly file: string }[] {
   return Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {

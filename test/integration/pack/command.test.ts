@@ -2,17 +2,7 @@
 // and questions with both.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, beforeEach, describe, it, type TestContext } from "node:test";
@@ -26,14 +16,12 @@ import { copyGitInstallation, packOnce } from "./packed.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate install "));
 const global = join(folder, "global");
 const installed = join(global, "lib", "node_modules", "quorate");
-const npm = ["--prefer-offline", "--no-audit", "--no-fund"];
 /** Disk footprint of a requester's installation. */
 const MAX_MEGABYTES = 170;
 let node = "";
 let cache = "";
 /** New for each test, so that none sees the settings or downloads of another. */
 let home = "";
-let formerName = "";
 let searchPath = process.env.PATH;
 
 /** Files below a folder with their sizes. */
@@ -71,9 +59,7 @@ describe("the installed command line", () => {
   before(async () => {
     node = getOldestNode(root);
     cache = run("npm", ["config", "get", "cache"], folder).trim();
-    const packed = await packOnce();
-    formerName = packed["@quorate/cli"] ?? "";
-    await copyInstallation(packed.quorate ?? "", global);
+    await copyInstallation((await packOnce()).quorate ?? "", global);
   });
 
   beforeEach(() => {
@@ -125,15 +111,6 @@ describe("the installed command line", () => {
     const code = chunks.map((file) => readFileSync(join(dist, file), "utf8")).join();
     const [wasm] = /(?<=")[\w./-]*secp256k1\.wasm(?=")/.exec(code) ?? assert.fail("no chunk loads secp256k1.wasm");
     assert.ok(existsSync(join(dist, wasm)), wasm);
-  });
-
-  it("is also available under its name from the first release", () => {
-    const project = join(folder, "former");
-    mkdirSync(project);
-    run("npm", ["install", ...npm, formerName], project);
-    const program = 'import { ExitCode } from "@quorate/cli"; console.log(ExitCode.Refused)';
-    assert.equal(run(node, ["--input-type=module", "--eval", program], project), "4\n");
-    assert.match(run(node, [join(project, "node_modules", ".bin", "quorate"), "--version"], project), /^\d/);
   });
 
   it("mentions no missing file in its messages or manual", () => {

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Surface } from "../../../scripts/check-exports.ts";
 import { TSC } from "../../../scripts/lib/compile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
@@ -23,9 +24,8 @@ export function importedNames(
 
 /** The recorded value exports, which scripts/check-exports.ts keeps in sync with the source. */
 export function recordedNames(name: string, subpath: string): readonly string[] {
-  const file = join(root, "test", "vectors", "exports", `${name}.json`);
-  const surface = JSON.parse(readFileSync(file, "utf8")) as Record<string, string[]>;
-  return (surface[subpath] ?? []).filter((entry) => !entry.startsWith("type "));
+  const surface = JSON.parse(readFileSync(join(root, "test/vectors/exports.json"), "utf8")) as Surface;
+  return (surface[name + subpath.slice(1)] ?? []).filter((entry) => !entry.startsWith("type "));
 }
 
 /** Compiler errors in the consumer and our declarations, ignoring third-party ones. */

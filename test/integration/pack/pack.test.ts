@@ -10,7 +10,7 @@ import { after, before, describe, it, type TestContext, test } from "node:test";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
-import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
+import { entriesOf, isInternal, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
 import { runExamples, runReleasedExample } from "../sdk/guide.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
@@ -23,11 +23,13 @@ import { buildPrograms, findNarrower, RELEASES } from "./released.ts";
 const ISOMORPHIC = ["core", "abi", "wire", "chain", "sandbox", "receipt-check", "proofs", "sdk"];
 const names = publicPackages();
 const entries = names.flatMap((name) =>
-  entriesOf(readManifest(join(root, "packages", name))).map(({ subpath }) => ({
-    name,
-    subpath,
-    specifier: join("@quorate", name, subpath),
-  })),
+  entriesOf(readManifest(join(root, "packages", name)))
+    .filter(({ subpath }) => !isInternal(subpath))
+    .map(({ subpath }) => ({
+      name,
+      subpath,
+      specifier: join("@quorate", name, subpath),
+    })),
 );
 /** What the entry points export, by the Node that imported them. */
 const imported = new Map<string, ReturnType<typeof importedNames>>();
@@ -78,7 +80,7 @@ function listInstalled(library: string): readonly string[] {
 }
 
 test("the manual lists every required package", () => {
-  for (const library of ["sdk", "receipt-check", "devnet"]) {
+  for (const library of ["sdk", "receipt-check", "agent", "domain", "relay"]) {
     const names = listInstalled(library);
     const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
     const missing = needed.filter(
@@ -139,10 +141,7 @@ describe("packed packages", () => {
       packages: Record<string, { resolved?: string }>;
     };
     const ours = Object.entries(lock.packages).filter(([path]) => path.includes("node_modules/@quorate/"));
-    assert.deepEqual(
-      ours.map(([path]) => path).sort(),
-      [...names, "cli"].map((name) => `node_modules/@quorate/${name}`).sort(),
-    );
+    assert.deepEqual(ours.map(([path]) => path).sort(), names.map((name) => `node_modules/@quorate/${name}`).sort());
     for (const [path, { resolved }] of ours) assert.match(resolved ?? "", /^file:.*\.tgz$/, path);
   });
 
@@ -180,19 +179,17 @@ describe("packed packages", () => {
     const program = `import { QuorateError } from "@quorate/core";
       import * as whole from "quorate/core";
       const found = [];
-      for (const name of ["@quorate/sdk", "quorate/sdk"])
+      for (const name of ["@quorate/sdk/steps", "quorate/sdk/steps"])
         try {
           (await import(name)).parseTrustPolicy("nonsense");
         } catch (error) {
           found.push(error instanceof QuorateError, error instanceof whole.QuorateError);
         }
-      for (const name of ["@quorate/chain", "@quorate/service"]) {
-        const { ChainResetError, PolicyError } = await import(name);
-        found.push(QuorateError.prototype.isPrototypeOf((ChainResetError ?? PolicyError).prototype));
-      }
+      const { ChainMismatchError } = await import("@quorate/chain/internal");
+      found.push(QuorateError.prototype.isPrototypeOf(ChainMismatchError.prototype));
       console.log(found.join());`;
     const printed = run(process.execPath, ["--input-type=module", "--eval", program], project);
-    assert.equal(printed, "true,true,true,true,true,true\n");
+    assert.equal(printed, "true,true,true,true,true\n");
   });
 
   for (const release of Object.keys(RELEASES)) {

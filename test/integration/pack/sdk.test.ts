@@ -12,7 +12,7 @@ import { createHardhatRuntimeEnvironment } from "hardhat/hre";
 import { listFiles, writeFiles } from "../../../scripts/lib/emit.ts";
 import { collectInterfaces } from "../../../scripts/lib/interfaces.ts";
 import { ALL_LIBRARIES, SDK_LIBRARIES } from "../../../scripts/lib/libraries.ts";
-import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
+import { entriesOf, isInternal, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { runExamples } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { getOldestNode, install, run } from "./install.ts";
@@ -50,11 +50,9 @@ for (const { file, libraries, maxMegabytes } of [
         specifier: posix.join("quorate", name, subpath),
       })),
     )
-    .filter(({ specifier }) => specifier !== "quorate/postgres/driver")
+    .filter(({ subpath }) => !isInternal(subpath))
     .filter(
-      ({ specifier }) =>
-        file !== "slim" ||
-        !["quorate/abi/artifacts", "quorate/sdk/internal/checks", "quorate/sdk/queries"].includes(specifier),
+      ({ specifier }) => file !== "slim" || !["quorate/abi/artifacts", "quorate/sdk/queries"].includes(specifier),
     );
 
   describe(`one install of the packed file "${file}"`, () => {
@@ -118,6 +116,12 @@ for (const { file, libraries, maxMegabytes } of [
       ]);
       const specifiers = entries.map(({ specifier }) => specifier);
       assert.deepEqual(importedNames(project, getOldestNode(root), specifiers), Object.fromEntries(wanted));
+    });
+
+    it("keeps what its libraries share to itself", () => {
+      const specifiers = ["quorate/sdk/internal", "quorate/core/internal", "quorate/packages/sdk/dist/internal.js"];
+      for (const found of Object.values(importedNames(project, process.execPath, specifiers)))
+        assert.match(String(found), /ERR_PACKAGE_PATH_NOT_EXPORTED/);
     });
 
     it("has types for every entry point, which accept clients of the project's own viem", () => {
@@ -231,16 +235,15 @@ for (const { file, libraries, maxMegabytes } of [
 
     it("loads every interpreter from the web app's files", () => {
       // Loading checks each file's hash.
-      const program = `import { loadRuntime, runtimes } from "quorate/runtimes";
-        for (const { name } of runtimes) console.log((await loadRuntime(name)).name);`;
-      assert.deepEqual(
-        evaluate(program).trim().split("\n").sort(),
-        readdirSync(join(root, "packages/runtimes/runtimes")).sort(),
-      );
+      const names = readdirSync(join(root, "packages/runtimes/runtimes"));
+      const program = `import { loadRuntime } from "quorate/runtimes";
+        for (const name of ${JSON.stringify(names)}) console.log((await loadRuntime(name)).name);`;
+      assert.deepEqual(evaluate(program).trim().split("\n"), names);
     });
 
     it("makes a proof with the command line's prover and keys", () => {
-      const program = `import { createProver, proveSample } from "quorate/proofs/node";
+      const program = `import { createProver } from "quorate/proofs/node";
+        import { proveSample } from "./node_modules/quorate/packages/proofs/dist/internal-node.js";
         const prover = await createProver();
         await proveSample(prover);
         await prover.close();
