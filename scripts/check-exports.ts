@@ -12,7 +12,7 @@ const SNAPSHOT = "test/vectors/exports.json";
 
 /** The guides, the references that show calls, the templates and each package's README. */
 const USER_DOCS =
-  /^(README\.md|docs\/(start|use|integrate|operate|concepts)\/.*\.md|docs\/reference\/(errors|settings)\.md|examples\/.*\.(md|ts)|packages\/[^/]+\/README\.md)$/;
+  /^(README\.md|docs\/(start|use|integrate|operate|concepts)\/.*\.md|docs\/reference\/(errors|settings|data-provider-api)\.md|examples\/.*\.(md|ts)|packages\/[^/]+\/README\.md)$/;
 
 /** The manual shows these as a kind: one name for each contract. */
 const GENERATED = /^abi\b/;

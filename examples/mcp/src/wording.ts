@@ -19,7 +19,7 @@ export const NEXT_STEPS: Readonly<Record<string, string>> = {
 /** The tools' arguments have the SDK's names. This covers its calls, its commands, and the options that tools lack. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/\brunJob\b/g, "run_job"],
-  [/\bestimateJob\b|`quorate job preview`( \(in code: `previewPackage`\))?/g, "preview_job"],
+  [/`quorate job preview`( \(in code: `estimateJob`\))?|\bestimateJob\b/g, "preview_job"],
   [/quorate program (list|show [\w-]+)/g, "list_programs"],
   [/in the result's tables/g, "in the tables of preview_job"],
   [/pass its content with the request/g, "pass its content in files"],

@@ -1,5 +1,5 @@
 export { type BuildInputsParameters, type BuiltInputs, buildInputs } from "./inputs.ts";
 export { leafOf, type RecordData } from "./record.ts";
-export { recoverSubjectSecret } from "./recovery-key.ts";
+export { generateRecoveryKey, recoverSubjectSecret } from "./recovery-key.ts";
 export { deriveSubjectSecret } from "./subject.ts";
 export { createTree, type RecordTree } from "./tree.ts";

@@ -103,7 +103,6 @@ export {
   topicOf,
   valuesOf,
 } from "./record.ts";
-export { generateRecoveryKey } from "./recovery-key.ts";
 export {
   type ConsentRequest,
   type ConsentReview,

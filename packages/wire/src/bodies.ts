@@ -33,7 +33,7 @@ export type RequirementsBody = Omit<RequestBody, "request">;
 
 /** Body of kind `offer`. */
 export type OfferBody = {
-  /** The offer in base64, encrypted to the request's key. `openOffer` decrypts it. */
+  /** The offer in base64, encrypted to the request's key. */
   readonly sealed: string;
 };
 
@@ -108,13 +108,13 @@ export type RedeliveryBody = {
 
 /** Body of kind `handover`: content shared through a short link, encrypted with the link's secret. */
 export type HandoverBody = {
-  /** Encrypted content in base64, as `handOver` creates it. */
+  /** Encrypted content in base64. */
   readonly sealed: string;
 };
 
 /** Body of kind `program`: a published program. It has its own signature, so anyone can send it. */
 export type ProgramBody = {
-  /** The program's signed file, as `findPrograms` reads it. */
+  /** The program's signed file. */
   readonly packed: string;
 };
 

@@ -20,7 +20,6 @@ export type {
   SubscribeOptions,
   Subscription,
 } from "./client/types.ts";
-export { createDomainClient, type DomainClient } from "./domain/client.ts";
 export { DOMAIN_DOCS_PATH, type DomainErrorCode, domainError, domainErrors } from "./domain/errors.ts";
 export { MAX_DOMAIN_BODY_BYTES, MAX_REPLY_AUDIT, MAX_REPLY_RECORDS, MAX_SUBJECT_SKEW_S } from "./domain/limits.ts";
 export {

@@ -17,7 +17,7 @@ export type TermsStatement = {
   readonly provider: Address;
   /** The provider, or an agent that its profile lists. */
   readonly sender: Address;
-  /** Prices and limits, exactly as they were signed. {@link readTerms} parses them. */
+  /** Prices and limits, exactly as they were signed. */
   readonly body: Readonly<Record<string, unknown>>;
   /** Creation time, in Unix seconds. A provider's newest terms count. */
   readonly createdAt: number;

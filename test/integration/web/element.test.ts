@@ -78,7 +78,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
         answer,
         isYes: verdict === "accepted" && answer,
         statement: "income is at least 100,000 EUR",
-        facts: {
+        facts: verdict === "refused" ? { refusal: "" } : {
           answer,
           chain: { unanchored: "not-asked", unknown: "unknown" }[verdict as string] ?? "confirmed",
           isProviderTrusted: verdict !== "untrusted",

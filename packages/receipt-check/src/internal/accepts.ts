@@ -66,7 +66,7 @@ const number = (min: number): z.ZodMiniType<number> =>
   z.custom<number>((value) => typeof value === "number" && value >= min, "isn't a number of seconds");
 const points = z.custom<object>(
   (value) => typeof value === "object" && value !== null && "alpha" in value && "signals" in value,
-  "isn't a verification key. Read the published file with parseVerificationKey",
+  "isn't a verification key. Take it from the network file's verificationKeys",
 );
 const text = z.string().check(z.minLength(1));
 

@@ -68,7 +68,7 @@ export type DomainInfo = MarketDomain & {
   readonly provider: Address;
   /** The hot key that signs for it. */
   readonly agent: Address;
-  /** Its self-declared name, signed for this market. `verifyProfile` checks the signature. */
+  /** Its self-declared name, signed for this market. */
   readonly profile?: Profile | undefined;
   /** The kind of number that it has as people's `documentNumber`, such as `tax number`. */
   readonly identifier?: string | undefined;
@@ -172,7 +172,7 @@ export type QuestionMessage = {
   readonly dataset: Hex;
   /** The account that will pay. */
   readonly asker: Address;
-  /** The encrypted question in base64, as `sealQuestion` creates it. */
+  /** The encrypted question in base64. */
   readonly sealed: string;
   /** The asker's ECDSA, ERC-1271 or ERC-6492 signature of the EIP-712 `SealedQuestion`. */
   readonly signature: Hex;
@@ -207,7 +207,7 @@ export type SubjectMessage = {
   readonly encryptionKey: Hex;
   /** The dataset's ID. */
   readonly dataset: Hex;
-  /** The encrypted request in base64, as `sealSubjectRequest` creates it. */
+  /** The encrypted request in base64. */
   readonly sealed: string;
 };
 
@@ -220,7 +220,7 @@ export const subjectMessageSchema: z.ZodType<SubjectMessage, unknown> = z.strict
 
 /** Answer to a subject, sealed to its reply key. */
 export type SealedReply = {
-  /** The encrypted reply in base64. `openSubjectReply` decrypts it. */
+  /** The encrypted reply in base64. */
   readonly sealed: string;
 };
 

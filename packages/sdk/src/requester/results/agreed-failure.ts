@@ -30,7 +30,7 @@ export function agreedFailure(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex
   const limit = failure && LIMITS[failure.cause];
   const advice =
     limit === undefined
-      ? "See why with `quorate job preview` (in code: `previewPackage`) and fix it"
+      ? "See why with `quorate job preview` (in code: `estimateJob`) and fix it"
       : `Raise ${limit}`;
   return new FatalError(
     "JOB_FAILED",
