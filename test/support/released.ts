@@ -1,10 +1,21 @@
 // Data that releases stored. All keys are throwaway keys, and all people are made up. Their markets are gone, and
 // something else may have their ports by now. Brotli stores a database and its copies only once, which gzip can't.
 //
+// a7a4c89 has:
+// - `requester`, `buyer`, `provider`, `data-provider`, `asker`, `subject`: state folders, each with its `passphrase`.
+// - `relay`, with some of its blocks, and in `agent` the configuration file of an agent.
+// - `commands.txt`: on each line, a file in `expected` and the arguments that printed it, apart from its sentences.
+//
+// 01d8f3d9 has:
+// - `requester`, `agent`, `data-provider`: state folders. The last two ran on their `agent.json` and `domain.json`, and
+//   were rearranged for the command line.
+// - `work`: that requester's programs, results and certificates.
+// - `commands.txt` and `expected`.
+//
 // c8374195 and 9c138307 have:
 // - `requester`, `data-provider`: state folders, each with its `passphrase`.
 // - `work`: that requester's programs, results and certificates.
-// - `commands.txt`: on each line, a file in `expected` and the arguments that printed it.
+// - `commands.txt` and `expected`.
 // - `interrupted`: runs of `connect` that were stopped after they paid, with their relay and chain.
 //
 // c8374195 also has:
@@ -33,6 +44,12 @@
 // - `requester`: a state folder, mappings and certificates, and in `file-store` a `directory` with a daily budget.
 //   `runs.json` has the calls of its finished, open and erased runs, and `rpc.json` what their chain answered.
 // - in all three: `commands.txt` and `expected`.
+//
+// b11844bdd has:
+// - `data-provider`: records with and without a source, a leaver, an erased person, an audit log and a receipt.
+// - `requester`: like that of d86bb7be, with unpaid runs too. Its `work` has a link's file and four certificates, of
+//   which `python` and `stv` have evidence.
+// - in both: `commands.txt` and `expected`.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -40,11 +57,8 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 
-/** The releases whose archives have the same layout. */
-export const STORED_RELEASES = ["c8374195", "9c138307"] as const;
-
-/** A release that has an archive here. */
-export type StoredRelease = (typeof STORED_RELEASES)[number] | "f63ebccb" | "d86bb7be";
+/** A release that has an archive here, by its commit, oldest first. */
+export type StoredRelease = "a7a4c89" | "01d8f3d9" | "c8374195" | "9c138307" | "f63ebccb" | "d86bb7be" | "b11844bdd";
 
 /**
  * Unpacks data that a release stored.

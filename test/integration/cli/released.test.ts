@@ -4,20 +4,22 @@ import { basename, join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
 import { deserialize } from "node:v8";
 import { poseidon2Artifact } from "@quorate/abi/artifacts";
-import { createVoteGuard, policySchema, readAgentAddresses, readOpenWork } from "@quorate/agent/internal";
-import { type Hex, jobIdOf, Outcome } from "@quorate/core/internal";
-import { domainStatus, parseImportMapping, readDomainEarnings } from "@quorate/domain/internal";
-import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs/internal";
+import { agentConfigSchema, createVoteGuard, policySchema, readAgentAddresses, readOpenWork } from "@quorate/agent";
+import { type Hex, jobIdOf, Outcome, type Package } from "@quorate/core";
+import { domainStatus, parseDomainConfig, parseImportMapping, readDomainEarnings } from "@quorate/domain";
+import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs";
 import { checkReceipt } from "@quorate/receipt-check";
+import { withInterpreter } from "@quorate/runtimes";
+import { runPackage } from "@quorate/sandbox";
 import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
 import type { CheckClient } from "@quorate/sdk/internal/checks";
 import { getFingerprint, isAuthentic, selectNews } from "@quorate/sdk/internal/directory";
-import { listRuns } from "@quorate/sdk/internal/jobs";
-import { fileCheckStore, fileQueryStore, fileRunStore } from "@quorate/sdk/internal/node";
-import { rowsToTasks } from "@quorate/sdk/internal/tasks";
-import { isLeaving, loadKeystore, openDatabase } from "@quorate/service/internal";
+import { fileCheckStore } from "@quorate/sdk/internal/node";
+import { listRuns } from "@quorate/sdk/jobs";
+import { fileQueryStore, fileRunStore, fileSubjectStore } from "@quorate/sdk/node";
+import { rowsToTasks } from "@quorate/sdk/tasks";
+import { isLeaving, openDatabase } from "@quorate/service";
 import { startLimitedNode, testHash } from "@quorate/testkit";
-import { keyFile } from "../../../packages/cli/src/account/key-files.ts";
 import { getSavedDefinitionPath, readDefinition } from "../../../packages/cli/src/data-provider/create.ts";
 import { readDataProviderSettings } from "../../../packages/cli/src/data-provider/settings.ts";
 import { readDirectory, readMembership } from "../../../packages/cli/src/directory/store.ts";
@@ -31,22 +33,13 @@ import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { policyFile, readProvider } from "../../../packages/cli/src/provider/settings.ts";
 import { getFileSecrets, queryFolder } from "../../../packages/cli/src/query/queries.ts";
+import { chooseDataProvider } from "../../../packages/cli/src/query/subject-files.ts";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
 import { getStarted, requireCheck } from "../../../packages/sdk/src/checks/end-check.ts";
-import { STORED_RELEASES, unpackForTest } from "../../support/released.ts";
+import { unpackForTest } from "../../support/released.ts";
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
 const readJson = (...path: readonly string[]) => JSON.parse(read(...path));
-
-const SAMPLES = {
-  c8374195: {
-    commandCount: 6,
-    keyName: "me",
-    jobCount: 6,
-    certificates: ["draw.json", "holders-certificate.json", "site/2026-11.json"],
-  },
-  "9c138307": { commandCount: 7, keyName: "requester", jobCount: 3, certificates: ["draw.json"] },
-};
 
 /** Opens a state folder as a command does. */
 function openHome(folder: string, name: string): Context {
@@ -98,47 +91,112 @@ async function assertPrinted(t: TestContext, folder: string, commandCount: numbe
   }
 }
 
-for (const release of STORED_RELEASES)
-  describe(`state folders of release ${release}`, () => {
-    const { commandCount, keyName, jobCount, certificates } = SAMPLES[release];
+for (const [release, sample, commandCount] of [
+  ["a7a4c89", ".", 7],
+  ["01d8f3d9", ".", 10],
+  ["c8374195", ".", 6],
+  ["9c138307", ".", 7],
+  ["f63ebccb", "market", 9],
+  ["f63ebccb", "consent", 4],
+  ["d86bb7be", "market", 8],
+  ["d86bb7be", "data-provider", 4],
+  ["d86bb7be", "requester", 9],
+  ["b11844bdd", "data-provider", 5],
+  ["b11844bdd", "requester", 10],
+] as const)
+  test(`the folders of ${join(release, sample)} give everything that its commands printed`, (t) =>
+    assertPrinted(t, join(unpackForTest(t, release), sample), commandCount));
 
-    test("give everything that its commands printed", (t) => assertPrinted(t, unpackForTest(t, release), commandCount));
+// A batch's job has no run of its own, and the first two releases had no runs.
+for (const [release, name, jobCount, runCount] of [
+  ["a7a4c89", "requester", 6, 0],
+  ["a7a4c89", "buyer", 13, 0],
+  ["01d8f3d9", "requester", 6, 0],
+  ["c8374195", "requester", 6, 5],
+  ["9c138307", "requester", 3, 2],
+  ["f63ebccb", "market/requester", 2, 2],
+  ["d86bb7be", "requester/home", 3, 3],
+  ["b11844bdd", "requester/home", 8, 8],
+] as const)
+  test(`${join(release, name)} keeps every job's keys and every run`, async (t) => {
+    const context = openHome(unpackForTest(t, release, name), name);
+    const store = jobStore(context);
 
-    test("keep every job's keys and every run", async (t) => {
-      const home = join(unpackForTest(t, release), "requester");
-      const key = await loadKeystore(keyFile(home, keyName), read(home, "passphrase").trim());
-      const store = jobStore({ home, storageKey: async () => key });
-      const domain = readJson(home, "config.json").networks.local;
+    const jobIds = globSync("jobs/*.json", { cwd: context.home }).map((file) => basename(file, ".json") as Hex);
+    assert.equal(jobIds.length, jobCount);
+    for (const jobId of jobIds) {
+      const { request, packageKey } = (await store.get(jobId)) ?? assert.fail(jobId);
+      assert.equal(jobIdOf(request, context.network().network), jobId);
+      assert.match(packageKey, /^0x[0-9a-f]{64}$/);
+    }
 
-      const jobIds = globSync("jobs/*.json", { cwd: home }).map((file) => basename(file, ".json") as Hex);
-      assert.equal(jobIds.length, jobCount);
-      for (const jobId of jobIds) {
-        const { request, packageKey } = (await store.get(jobId)) ?? assert.fail(jobId);
-        assert.equal(jobIdOf(request, domain), jobId);
-        assert.match(packageKey, /^0x[0-9a-f]{64}$/);
-      }
-
-      // One job is a batch's.
-      const runs = await listRuns(fileRunStore({ directory: join(home, "workflows") }));
-      assert.equal(runs.filter(({ attempts }) => jobIds.includes(attempts[0]?.jobId as Hex)).length, jobCount - 1);
-    });
-
-    test("have certificates that give the same results again, and are written back unchanged", async (t) => {
-      const folder = unpackForTest(t, release);
-      for (const file of certificates) {
-        const text = read(folder, "work", file);
-        const certificate = parseCertificate(text);
-        assert.deepEqual(JSON.parse(encodeCertificate(certificate)), JSON.parse(text));
-
-        const { chainId, market } = certificate;
-        const again = certificate.package !== undefined && "bytes" in certificate.package;
-        const { verdict, steps } = await checkCertificate(text, { accepts: { chainId, market }, again });
-        const passed = steps.filter(({ state }) => state === "passed").map(({ id }) => id);
-        assert.equal(verdict, "unanchored", file);
-        assert.partialDeepStrictEqual(passed, again ? ["here", "again"] : ["here"]);
-      }
-    });
+    const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
+    assert.equal(runs.filter(({ attempts }) => jobIds.includes(attempts[0]?.jobId as Hex)).length, runCount);
   });
+
+const runAgain = async (pkg: Package) => await runPackage(await withInterpreter(pkg));
+
+// The first release had no certificates.
+for (const [release, file] of [
+  ["01d8f3d9", "work/draw.json"],
+  ["01d8f3d9", "work/site/2026-11.json"],
+  ["c8374195", "work/draw.json"],
+  ["c8374195", "work/holders-certificate.json"],
+  ["c8374195", "work/site/2026-11.json"],
+  ["9c138307", "work/draw.json"],
+  ["f63ebccb", "market/work/answer.certificate.json"],
+  ["d86bb7be", "market/work/answer.certificate.json"],
+  ["d86bb7be", "requester/work/gifts.certificate.json"],
+  ["b11844bdd", "requester/work/gifts.certificate.json"],
+  ["b11844bdd", "requester/work/project.certificate.json"],
+  ["b11844bdd", "requester/work/python.certificate.json"],
+  ["b11844bdd", "requester/work/stv.certificate.json"],
+] as const)
+  test(`the certificate ${join(release, file)} gives the same result again, and is written back unchanged`, async (t) => {
+    const text = read(unpackForTest(t, release, file), file);
+    const certificate = parseCertificate(text);
+    assert.deepEqual(JSON.parse(encodeCertificate(certificate)), JSON.parse(text));
+
+    const { chainId, market } = certificate;
+    const again = certificate.package !== undefined && "bytes" in certificate.package;
+    const { verdict, steps } = await checkCertificate(text, { accepts: { chainId, market }, again: again && runAgain });
+    const passed = steps.filter(({ state }) => state === "passed").map(({ id }) => id);
+    assert.equal(verdict, "unanchored");
+    assert.partialDeepStrictEqual(passed, again ? ["here", "again"] : ["here"]);
+  });
+
+test("the configuration files of the first two releases keep their settings", (t) => {
+  const folder = unpackForTest(t, "01d8f3d9", "agent/agent.json", "data-provider/domain.json");
+  for (const parent of [unpackForTest(t, "a7a4c89", "agent"), folder]) {
+    const stored = readJson(parent, "agent/agent.json");
+    const { chainId, rpcUrls, relays, isolation } = stored;
+    assert.partialDeepStrictEqual(agentConfigSchema.parse(stored), { chainId, rpcUrls, relays, isolation });
+  }
+
+  assert.partialDeepStrictEqual(parseDomainConfig(readJson(folder, "data-provider/domain.json")), {
+    name: "Tidewater Payroll",
+    offers: [{ dataset: "Payroll", price: 25_000_000n }],
+  });
+});
+
+test("the first release's asker keeps its queries, and its subject their data provider and consents", async (t) => {
+  const folder = unpackForTest(t, "a7a4c89", "asker", "subject");
+  const asker = openHome(folder, "asker");
+  const queries = await fileQueryStore({ directory: queryFolder(asker), ...(await getFileSecrets(asker)) }).list();
+  assert.equal(queries.length, 10);
+
+  const subject = openHome(folder, "subject");
+  const { provider } = chooseDataProvider(subject, undefined);
+  assert.equal(
+    provider,
+    readJson(unpackForTest(t, "a7a4c89", "data-provider"), "data-provider/domain/domain.json").provider,
+  );
+
+  const directory = join(subject.home, "subject/0xe4ad499d075a7c7dd1b44d0cd19c21cffb20f1d7");
+  const store = fileSubjectStore({ directory, ...(await getFileSecrets(subject)) });
+  const state = await store.get("0x592007a4bb4a6ec069278130e3e8becdd26d1b3d08b535795e5a3f9a52bf27c2");
+  assert.deepEqual([state?.provider, state?.seen.length, state?.consents.length], [provider, 2, 3]);
+});
 
 describe("what release 9c138307 stored", () => {
   for (const name of ["requester", "member"])
@@ -277,36 +335,3 @@ describe("what release 9c138307 stored", () => {
     assert.doesNotMatch(description, /can't rebuild/);
   });
 });
-
-for (const { release, commandCounts, requester, jobs } of [
-  {
-    release: "f63ebccb",
-    commandCounts: { market: 9, consent: 4 },
-    requester: "market/requester",
-    jobs: ["0x15b181e7", "0x3364bdbb"],
-  },
-  {
-    release: "d86bb7be",
-    commandCounts: { market: 8, "data-provider": 4, requester: 9 },
-    requester: "requester/home",
-    jobs: ["0x4df75ec3", "0xc5f55457", "0xf71c0a95"],
-  },
-] as const)
-  describe(`what release ${release} stored`, () => {
-    for (const [sample, commandCount] of Object.entries(commandCounts))
-      test(`gives everything that its commands printed: ${sample}`, (t) =>
-        assertPrinted(t, join(unpackForTest(t, release, sample), sample), commandCount));
-
-    test("has the requester's runs, and the keys of their jobs", async (t) => {
-      const context = openHome(unpackForTest(t, release, requester), requester);
-      const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
-      const jobIds = runs.flatMap(({ attempts }) => attempts.map(({ jobId }) => jobId)).sort();
-      assert.deepEqual(
-        jobIds.map((jobId) => jobId.slice(0, 10)),
-        jobs,
-      );
-
-      for (const jobId of jobIds)
-        assert.match((await jobStore(context).get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
-    });
-  });

@@ -1,6 +1,6 @@
 // `relay-released.tgz` has a relay as the second release left it, with some of its blocks: in SQLite (`sqlite-3`), and
 // after that release moved it to PostgreSQL and ran there (`postgres`, with a dump). Each JSON file has hashes of what
-// that release answered, also for the first release's relay in `released.tgz`. Its paths include that release's cursors.
+// that release answered, also for the first release's relay. Its paths include that release's cursors.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
@@ -24,8 +24,8 @@ import { editLink, getSchema, holdUp, start, untilBlocked } from "./relay-proces
 import { getBucket, newDatabase, newFolder, sql } from "./servers.ts";
 
 const samples = newFolder();
-for (const archive of ["released.tgz", "relay-released.tgz"])
-  execFileSync("tar", ["-xzf", join(import.meta.dirname, archive), "--no-same-owner", "-C", samples]);
+execFileSync("tar", ["-xzf", join(import.meta.dirname, "relay-released.tgz"), "--no-same-owner", "-C", samples]);
+unpackReleasedData("a7a4c89", samples, "relay");
 unpackReleasedData("c8374195", samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
 unpackReleasedData("9c138307", samples, "launcher/relay", "expected");
 unpackReleasedData("f63ebccb", samples, "market/launcher/relay", "market/expected");

@@ -1,7 +1,4 @@
-// `released.tgz` has folders as the first release left them, on a local market that is gone, with some of the blocks.
-
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -22,19 +19,23 @@ import { newDatabase, newFolder } from "./servers.ts";
 
 const released = {
   a7a4c89: newFolder(),
+  "01d8f3d9": newFolder(),
   c8374195: newFolder(),
   "9c138307": newFolder(),
   f63ebccb: newFolder(),
   d86bb7be: newFolder(),
+  b11844bdd: newFolder(),
 };
-execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released.a7a4c89]);
+unpackReleasedData("a7a4c89", released.a7a4c89, "provider", "data-provider");
+unpackReleasedData("01d8f3d9", released["01d8f3d9"], "agent", "data-provider");
 unpackReleasedData("c8374195", released.c8374195, "agent", "data-provider");
 unpackReleasedData("9c138307", released["9c138307"], "launcher", "data-provider");
 unpackReleasedData("f63ebccb", released.f63ebccb, "market/provider", "consent/data-provider");
 unpackReleasedData("d86bb7be", released.d86bb7be, "market/provider", "data-provider/data-provider");
+unpackReleasedData("b11844bdd", released.b11844bdd, "data-provider/data-provider");
 
 /** Of the smaller samples. */
-const MIN_ROWS: Readonly<Record<string, number>> = { f63ebccb: 150, d86bb7be: 100 };
+const MIN_ROWS: Readonly<Record<string, number>> = { f63ebccb: 150, d86bb7be: 100, b11844bdd: 50 };
 
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
@@ -44,8 +45,10 @@ const contents = ({ folder, files }: StorageLayout): unknown => [
 
 describe("folders of earlier releases", () => {
   for (const [release, name, folder, holdingsOf] of [
-    ["a7a4c89", "provider", "provider", getAgentStorage],
-    ["a7a4c89", "domain", "domain", getDomainStorage],
+    ["a7a4c89", "provider", "provider/provider/data", getAgentStorage],
+    ["a7a4c89", "domain", "data-provider/domain/data", getDomainStorage],
+    ["01d8f3d9", "provider", "agent/provider/data", getAgentStorage],
+    ["01d8f3d9", "domain", "data-provider/domain/data", getDomainStorage],
     ["c8374195", "provider", "agent/provider/data", getAgentStorage],
     ["c8374195", "domain", "data-provider/domain/data", getDomainStorage],
     ["9c138307", "provider", "launcher/provider/data", getAgentStorage],
@@ -54,6 +57,7 @@ describe("folders of earlier releases", () => {
     ["f63ebccb", "domain", "consent/data-provider/domain/data", getDomainStorage],
     ["d86bb7be", "provider", "market/provider/provider/data", getAgentStorage],
     ["d86bb7be", "domain", "data-provider/data-provider/domain/data", getDomainStorage],
+    ["b11844bdd", "domain", "data-provider/data-provider/domain/data", getDomainStorage],
   ] as const)
     it(`move to PostgreSQL and back, and are equal: ${name} of ${release}`, async () => {
       const holdings = holdingsOf(newFolder(join(released[release], folder)));
@@ -70,7 +74,7 @@ describe("folders of earlier releases", () => {
   const readPassphrase = (release: StoredRelease): string =>
     readFileSync(join(released[release], "data-provider/passphrase"), "utf8").trim();
   for (const [release, folder, key, secret] of [
-    ["a7a4c89", "domain", "domain-key.json", "a long office passphrase 1"],
+    ["a7a4c89", "data-provider/domain/data", "data-provider/keys/domain-agent.json", readPassphrase("a7a4c89")],
     ["c8374195", "data-provider/domain/data", "data-provider/keys/agent.json", readPassphrase("c8374195")],
     ["9c138307", "data-provider/domain/data", "data-provider/keys/domain-agent.json", readPassphrase("9c138307")],
   ] as const)

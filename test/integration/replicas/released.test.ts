@@ -1,33 +1,36 @@
-// What a backend stored with releases f63ebccb and d86bb7be.
+// What a backend stored with releases f63ebccb, d86bb7be and b11844bdd.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { postgresStore } from "@quorate/postgres";
-import { type Connection, checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
-import { listRuns, type RunOptions } from "@quorate/sdk/internal/jobs";
+import { type Connection, checkCertificate, encodeCertificate, type JobRequest, parseCertificate } from "@quorate/sdk";
+import { listRuns, type RunOptions } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { fakeClock, startLimitedNode } from "@quorate/testkit";
 import { encodeFunctionData, type Hex, pad } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { reserveDailyBudget } from "../../../packages/sdk/src/jobs/pricing/daily-budget.ts";
-import { unpackForTest } from "../../support/released.ts";
+import { type StoredRelease, unpackForTest } from "../../support/released.ts";
 import { newDatabase, sql } from "../cluster/servers.ts";
+
+type StoredRun = { readonly request: JobRequest; readonly jobId: Hex };
 
 const RESERVATION = { at: 1_798_846_553_334, escrow: 385_500n };
 
 /** The 16 words of a `JobState`, with only its phase set. */
 const ACCEPTED_JOB = pad(pad("0x02"), { dir: "right", size: 16 * 32 });
+const UNPAID_JOB = pad("0x00", { size: 16 * 32 });
 
 const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
 
-/** Replays a sample's chain, on which its jobs are paid for, and returns the options of `connect`. */
-async function startEndpoint(t: TestContext, folder: string, privateKey: Hex, jobIds: readonly Hex[]) {
+/** Replays a sample's chain, with the states of its jobs, and returns the options of `connect`. */
+async function startEndpoint(t: TestContext, folder: string, privateKey: Hex, jobs: Readonly<Record<Hex, Hex>>) {
   // A store on a local chain belongs to that chain's first block.
   const answers = readJson(folder, "rpc.json");
-  for (const jobId of jobIds)
-    answers[encodeFunctionData({ abi: jobMarketAbi, functionName: "jobState", args: [jobId] })] = ACCEPTED_JOB;
+  for (const [jobId, state] of Object.entries(jobs))
+    answers[encodeFunctionData({ abi: jobMarketAbi, functionName: "jobState", args: [jobId as Hex] })] = state;
 
   const chain = await startLimitedNode({}, async (method, [call]) => {
     const answer = answers[method === "eth_call" ? (call as { data: Hex }).data : method];
@@ -42,7 +45,11 @@ async function startEndpoint(t: TestContext, folder: string, privateKey: Hex, jo
 async function openSample(t: TestContext) {
   const folder = join(unpackForTest(t, "f63ebccb", "backend"), "backend");
   const expected = readJson(folder, "expected.json");
-  return { folder, expected, options: await startEndpoint(t, folder, expected.privateKey, [expected.files.jobId]) };
+  return {
+    folder,
+    expected,
+    options: await startEndpoint(t, folder, expected.privateKey, { [expected.files.jobId]: ACCEPTED_JOB }),
+  };
 }
 
 async function assertPaidJob({ client }: Connection, { jobId, cost }: { jobId: Hex; cost: string }): Promise<void> {
@@ -86,16 +93,21 @@ test("a table mapping of f63ebccb selects the same rows", async (t) => {
   assert.equal(new TextDecoder().decode(files.get("gifts.csv")), "group,amount\nNorth,25\nSouth,30\nNorth,5\n");
 });
 
-const unpackRequester = (t: TestContext): string => join(unpackForTest(t, "d86bb7be", "requester"), "requester");
+function unpackRequester(t: TestContext, release: StoredRelease): string {
+  return join(unpackForTest(t, release, "requester"), "requester");
+}
 
 /** Opens that directory on the day it was written, because the budget and a run without an id expire. */
-async function openRuns(t: TestContext) {
-  const folder = unpackRequester(t);
+async function openRuns(t: TestContext, release: StoredRelease) {
+  const folder = unpackRequester(t, release);
   const { privateKey, madeAt, runs } = readJson(folder, "runs.json");
   t.mock.timers.enable({ apis: ["Date"], now: madeAt });
 
-  const jobIds = [runs.finished.jobId, runs.open.jobId, runs.withoutId.jobId];
-  const options = await startEndpoint(t, folder, privateKey, jobIds);
+  const jobs = Object.entries<StoredRun>(runs).map(([name, { jobId }]) => [
+    jobId,
+    name === "unpaid" ? UNPAID_JOB : ACCEPTED_JOB,
+  ]);
+  const options = await startEndpoint(t, folder, privateKey, Object.fromEntries(jobs));
   const warnings: string[] = [];
   const quorate = await connect({
     ...options,
@@ -103,11 +115,21 @@ async function openRuns(t: TestContext) {
     dailyJobBudget: "20",
     onWarning: (warning) => warnings.push(warning),
   });
-  return { quorate, runs, warnings };
+  return { quorate, runs, warnings, folder };
+}
+
+/** Repeats a call, and stops it once it has found its run. */
+async function assertResumed(quorate: Connection, { request, jobId }: StoredRun): Promise<void> {
+  const stop = new AbortController();
+  const onEvent: RunOptions["onEvent"] = (event) => event.type === "resumed" && stop.abort(event.jobId);
+  await assert.rejects(quorate.runJob(request, { signal: stop.signal, onEvent }));
+
+  assert.equal(stop.signal.reason, jobId);
+  assert.match((await quorate.client.keyStore.get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
 }
 
 test("a directory of d86bb7be keeps each run's status, and an erased id never pays", async (t) => {
-  const { quorate, runs } = await openRuns(t);
+  const { quorate, runs } = await openRuns(t, "d86bb7be");
   const { jobId, cost } = runs.finished;
 
   assert.partialDeepStrictEqual(await quorate.getRun("finished"), { status: "finished", jobId, cost: BigInt(cost) });
@@ -117,21 +139,14 @@ test("a directory of d86bb7be keeps each run's status, and an erased id never pa
 });
 
 test("a repeated call finds its run of d86bb7be, with its keys and its warning", async (t) => {
-  const { quorate, runs, warnings } = await openRuns(t);
+  const { quorate, runs, warnings } = await openRuns(t, "d86bb7be");
 
-  for (const { request, jobId } of [runs.finished, runs.open, runs.withoutId]) {
-    const stop = new AbortController();
-    const onEvent: RunOptions["onEvent"] = (event) => event.type === "resumed" && stop.abort(event.jobId);
-    await assert.rejects(quorate.runJob(request, { signal: stop.signal, onEvent }));
-
-    assert.equal(stop.signal.reason, jobId);
-    assert.match((await quorate.client.keyStore.get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
-  }
+  for (const run of [runs.finished, runs.open, runs.withoutId]) await assertResumed(quorate, run);
   assert.deepEqual(warnings, runs.finished.warnings);
 });
 
 test("the ledger of d86bb7be counts its open, finished and erased jobs", async (t) => {
-  const { client } = (await openRuns(t)).quorate;
+  const { client } = (await openRuns(t, "d86bb7be")).quorate;
   const left = 20_000_000n - 4n * RESERVATION.escrow;
 
   await reserveDailyBudget(client, { escrow: left }, {});
@@ -139,7 +154,7 @@ test("the ledger of d86bb7be counts its open, finished and erased jobs", async (
 });
 
 test("the table mappings of d86bb7be select the same rows", async (t) => {
-  const folder = unpackRequester(t);
+  const folder = unpackRequester(t, "d86bb7be");
   for (const [file, mapping, rows] of [
     ["weights.csv", "home/mappings/totals-4ebaf33a45ba.json", "Pool,1.25\nPark,2.50\nHall,07.125"],
     ["gifts.csv", "work/gifts.mapping.json", "Pool,25\nPark,40\nPark,15\nPark,32\nPool,11"],
@@ -152,7 +167,7 @@ test("the table mappings of d86bb7be select the same rows", async (t) => {
 });
 
 test("the certificates of d86bb7be fit their table and their rules, and are written back unchanged", async (t) => {
-  const folder = unpackRequester(t);
+  const folder = unpackRequester(t, "d86bb7be");
   const { rules } = readJson(folder, "expected/gifts-rules.json");
   const table = readFileSync(join(folder, "work/gifts.csv"));
 
@@ -165,4 +180,63 @@ test("the certificates of d86bb7be fit their table and their rules, and are writ
     const { verdict, sentence } = await checkCertificate(text, { accepts: { chainId, market, ...required } });
     assert.equal(verdict, "unanchored", sentence);
   }
+});
+
+test("a directory of b11844bdd keeps each run's status and keys, and an erased id never pays", async (t) => {
+  const { quorate, runs } = await openRuns(t, "b11844bdd");
+
+  for (const id of ["python", "stv", "project"]) {
+    const { jobId, cost } = runs[id];
+    assert.partialDeepStrictEqual(await quorate.getRun(id), { status: "finished", jobId, cost: BigInt(cost) });
+  }
+  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "running", jobId: runs.open.jobId });
+  assert.partialDeepStrictEqual(await quorate.getRun("unpaid"), { status: "unpaid" });
+  assert.match((await quorate.client.keyStore.get(runs.unpaid.jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
+
+  assert.partialDeepStrictEqual(await quorate.getRun("erased"), { status: "erased" });
+  assert.equal(await quorate.client.keyStore.get(runs.erased.jobId), undefined);
+  await assert.rejects(quorate.runJob(runs.erased.request), { code: "RUN_ERASED" });
+});
+
+test("a repeated call finds its run of b11844bdd, whatever today's defaults are", async (t) => {
+  const { quorate, runs, warnings, folder } = await openRuns(t, "b11844bdd");
+
+  // The project's call has relative paths.
+  const cwd = process.cwd();
+  process.chdir(join(folder, "work/split"));
+  t.after(() => process.chdir(cwd));
+
+  for (const name of ["python", "stv", "project", "open", "withoutId"]) await assertResumed(quorate, runs[name]);
+  assert.partialDeepStrictEqual(warnings, runs.stv.warnings);
+});
+
+test("the ledger of b11844bdd counts its two open and four settled jobs", async (t) => {
+  const { client } = (await openRuns(t, "b11844bdd")).quorate;
+  const left = 20_000_000n - 6n * RESERVATION.escrow;
+
+  await reserveDailyBudget(client, { escrow: left }, {});
+  await assert.rejects(reserveDailyBudget(client, { escrow: left + 1n }, {}), { code: "DAILY_BUDGET_SPENT" });
+});
+
+test("the table mappings of b11844bdd select the same rows, and leave nothing to confirm", async (t) => {
+  const folder = unpackRequester(t, "b11844bdd");
+  for (const [program, file, mapping, rows, settings] of [
+    ["totals", "gifts.csv", "totals-858e6ac1a019", 4, undefined],
+    ["stv", "export.csv", "stv-7feb200f47fc", 5, { winners: "1", candidates: "Ada; Bela; Chidi" }],
+  ] as const) {
+    const table = { mapping: join(folder, `home/mappings/${mapping}.json`) };
+    const { tables } = await loadProgram({ program, settings, data: join(folder, "work", file), table });
+    assert.deepEqual([tables?.[0]?.rows, tables?.[0]?.unconfirmed], [rows, undefined]);
+  }
+});
+
+test("a certificate of b11844bdd fits its table and its rules", async (t) => {
+  const folder = unpackRequester(t, "b11844bdd");
+  const { rules } = readJson(folder, "expected/gifts-rules.json");
+  const text = readFileSync(join(folder, "work/gifts.certificate.json"), "utf8");
+  const { chainId, market } = parseCertificate(text);
+
+  const accepts = { chainId, market, rules, table: readFileSync(join(folder, "work/gifts.csv")) };
+  const { verdict, sentence } = await checkCertificate(text, { accepts });
+  assert.equal(verdict, "unanchored", sentence);
 });

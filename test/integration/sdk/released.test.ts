@@ -16,7 +16,7 @@ import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, startLimitedNode } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { STORED_RELEASES, type StoredRelease, unpackForTest, unpackReleasedData } from "../../support/released.ts";
+import { type StoredRelease, unpackForTest, unpackReleasedData } from "../../support/released.ts";
 import { startAnvil } from "../chain/anvil.ts";
 import { connectChain } from "./fixture.ts";
 
@@ -84,7 +84,7 @@ async function startDataProvider(
   };
 }
 
-for (const release of STORED_RELEASES) {
+for (const release of ["c8374195", "9c138307"] as const) {
   test(`continues jobs and a batch that ${release} paid for, without paying again`, { timeout: 180_000 }, async (t) => {
     const { chain, network, home, jobs, batch, jobIds } = await restoreMarket(t, release);
     const quorate = await connect({ network, home, wallet: chain.account(1) });

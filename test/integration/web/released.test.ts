@@ -1,4 +1,6 @@
 // `released-c8374195.v8.br` has the IndexedDB databases that this release's app left in Chromium after a paid draw.
+// `released-b11844bdd.v8.br` has those that this release's storage code wrote when it imported the backup of 9c138307.
+// The code of d86bb7be wrote the same bytes.
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -19,7 +21,6 @@ import { queryStore, subjectStore } from "../../../packages/web/app/data/query-s
 import { decodeRecoveryRecord } from "../../../packages/web/app/data/recovery-keys.ts";
 import { readSetting } from "../../../packages/web/app/data/settings.ts";
 import { jobStore, runStore } from "../../../packages/web/app/data/stores.ts";
-import { importReleased, LAST_RELEASE } from "../../../scripts/lib/releases.ts";
 import { unpackForTest } from "../../support/released.ts";
 
 type Dump = { name: string; version: number; stores: Record<string, [key: IDBValidKey, value: unknown][]> };
@@ -50,10 +51,14 @@ async function restore({ name, version, stores }: Dump): Promise<void> {
   database.close();
 }
 
-test("a browser keeps the job, run, wallet, trust list and index that c8374195 stored", async () => {
-  const bytes = brotliDecompressSync(readFileSync(new URL("released-c8374195.v8.br", import.meta.url)));
+async function restoreBrowser(release: string): Promise<void> {
+  const bytes = brotliDecompressSync(readFileSync(new URL(`released-${release}.v8.br`, import.meta.url)));
   await clearBrowser();
   for (const dump of deserialize(bytes)) await restore(dump);
+}
+
+test("a browser keeps the job, run, wallet, trust list and index that c8374195 stored", async () => {
+  await restoreBrowser("c8374195");
 
   const [job] = await jobStore.list();
   const [run] = await listRuns(runStore);
@@ -109,13 +114,7 @@ test("an empty browser imports the whole backup that 9c138307 exported", async (
   await assertRecords(expected);
 });
 
-test(`a browser keeps the records that the app of ${LAST_RELEASE} writes`, async (t) => {
-  type Backup = typeof import("../../../packages/web/app/data/backup.ts");
-  const released = await importReleased<Backup>(LAST_RELEASE, "packages/web/app/data/backup.ts");
-  const { backup, expected } = readSample(t);
-  await clearBrowser();
-
-  const { add } = released.planImport(await openBackup(backup, expected.passphrase), await released.readRecords());
-  await released.importRecords(add);
-  await assertRecords(expected);
+test("a browser keeps the records that b11844bdd stored", async (t) => {
+  await restoreBrowser("b11844bdd");
+  await assertRecords(readSample(t).expected);
 });
