@@ -27,8 +27,8 @@ const USAGE = `usage: npm run chaos [-- [faults] options]
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
        npm run chaos -- succession [--json]                 newcomers take over a market from all its founders
-       npm run chaos -- upgrade [--from <quorate>]          each release is replaced while jobs are under way
-       npm run chaos -- years [--from <release>] [--json]   a market ages by two years behind pruning endpoints
+       npm run chaos -- upgrade                             the last release is replaced while jobs are under way
+       npm run chaos -- years [--json]                      a market ages by two years behind pruning endpoints
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)
@@ -47,7 +47,6 @@ const options = readOptions(USAGE, {
   jobs: text,
   only: text,
   chain: text,
-  from: text,
   port: text,
   smoke: flag,
   full: flag,
@@ -94,7 +93,6 @@ if (scenario === "faults" && options.list) {
     jobs,
     only: options.only?.split(","),
     profile,
-    from: options.from,
     port: Number(options.port ?? (isSmoke ? await freePorts(3) : DEFAULT_PORT)),
     say,
   });

@@ -11,7 +11,6 @@ export type ScenarioOptions = {
   readonly jobs: number | undefined;
   readonly only: readonly string[] | undefined;
   readonly profile: ChainProfile | undefined;
-  readonly from: string | undefined;
   /** The chain's port. The relays take the next two. */
   readonly port: number;
   readonly say: (line: string) => void;

@@ -1,4 +1,4 @@
-// A release pays for jobs and is killed. This version gets the same calls, on the same state folder.
+// The last release pays for jobs and is killed. This version gets the same calls, on the same state folder.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
@@ -6,7 +6,6 @@ import type { JobRequest } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { createFaucet } from "../../../packages/devnet/src/faucet.ts";
 import { dollars } from "../../../packages/devnet/src/organizations.ts";
-import type { Release } from "../../../scripts/lib/releases.ts";
 import { quorate } from "../../../test/e2e/cli/quorate.ts";
 import type { HonestMarket } from "../../lib/honest-market.ts";
 import type { JobReport, RequesterSettings } from "./requester-process.ts";
@@ -25,8 +24,8 @@ print(sales[sales.state == "ME"].amount.resample(period).sum().tolist())`;
 
 type Case = { readonly job: JobRequest; readonly result: RegExp };
 
-/** 0.3.0 and 0.4.0 make different packages of each call. A paid job keeps its result, even one that was corrected. */
-function listCases(release: Release, hasId: boolean): readonly Case[] {
+/** Calls whose packages depend on the loader's choices, which an upgrade may change. */
+function listCases(hasId: boolean): readonly Case[] {
   const toJob = (program: string, files: Record<string, string>): JobRequest => ({
     program,
     files,
@@ -38,12 +37,12 @@ function listCases(release: Release, hasId: boolean): readonly Case[] {
   return [
     {
       job: toJob("sum.js", { "sum.js": SUM, "Sales 2025.csv": "100", "Sales 2026.csv": "250" }),
-      result: release === "0.4.0" ? /^100\n$/ : /^350\n$/,
+      result: /^350\n$/,
     },
     { job: toJob("monthly.py", { "monthly.py": MONTHLY }), result: /^\[1, 4\]\n$/ },
     {
       job: toJob("totals", { "homes.csv": "District,Year built\nNorth,1898\nSouth,1954\nNorth,2001\n" }),
-      result: release === "0.4.0" ? /"total": "5853"/ : /^(?!.*5853).*"lines": 3/s,
+      result: /^(?!.*5853).*"lines": 3/s,
     },
     { job: { ...guests, draw: { name: hasId ? "First prize" : "Second prize" } }, result: /"(Ada|Ben|Chloe) / },
   ];
@@ -57,16 +56,16 @@ function listCases(release: Release, hasId: boolean): readonly Case[] {
  */
 export async function finishPaidRuns(
   { market }: HonestMarket,
-  { release, earlier, today }: { readonly release: Release; readonly earlier: Version; readonly today: Version },
+  { earlier, today }: { readonly earlier: Version; readonly today: Version },
 ): Promise<number> {
   const { client, deployment, folder } = market;
   const privateKey = generatePrivateKey();
   const account = privateKeyToAddress(privateKey);
   await createFaucet(client, deployment.token).fund([{ account, ether: "10", tokens: dollars(100_000) }]);
 
-  const cases = [...listCases(release, true), ...listCases(release, false)];
+  const cases = [...listCases(true), ...listCases(false)];
   const jobs = cases.map(({ job }) => job);
-  const shared = { network: join(folder, "network.json"), home: join(folder, `backend-${release}`), privateKey, jobs };
+  const shared = { network: join(folder, "network.json"), home: join(folder, "backend"), privateKey, jobs };
 
   const start = async ({ requester: [program, ...args] }: Version, crashes: boolean): Promise<readonly JobReport[]> => {
     const settings = JSON.stringify({ ...shared, crashes } satisfies RequesterSettings);

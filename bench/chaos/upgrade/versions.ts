@@ -1,13 +1,13 @@
-// The command and the SDK of a release or of this checkout: from its sources, or installed as users have it.
+// The command and the SDK of the last release or of this checkout: from its sources, or installed as users have it.
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { checkOutRelease, extractRelease, RELEASE_COMMITS, type Release } from "../../../scripts/lib/releases.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { packPackages } from "../../../scripts/pack.ts";
 import { getOldestNode, installWithNpm, run } from "../../../test/integration/pack/install.ts";
 import { buildOnce } from "../../../test/integration/pack/packed.ts";
+import { checkOutRelease, extractRelease, LAST_RELEASE } from "./release.ts";
 
 /** How to run a version. */
 export type Version = {
@@ -20,8 +20,8 @@ export type Version = {
 const REQUESTER = join(import.meta.dirname, "requester-process.ts");
 
 /** Runs a version's sources with this checkout's dependencies and Node.js. */
-export function fromSources(version: Release | "today"): Version {
-  const folder = version === "today" ? root : checkOutRelease(version);
+export function fromSources(version: "released" | "today"): Version {
+  const folder = version === "today" ? root : checkOutRelease();
   return {
     command: join(folder, "scripts/quorate.ts"),
     requester: [process.execPath, REQUESTER, join(folder, "packages/sdk/src/node.ts")],
@@ -29,9 +29,9 @@ export function fromSources(version: Release | "today"): Version {
 }
 
 /** Installs a version's tarball into a new project. Its SDK runs on the oldest supported Node.js. */
-export async function installVersion(version: Release | "today", project: string): Promise<Version> {
+export async function installVersion(version: "released" | "today", project: string): Promise<Version> {
   mkdirSync(project);
-  const tarball = version === "today" ? await packToday(project) : await packRelease(version);
+  const tarball = version === "today" ? await packToday(project) : await packRelease();
   const viem = readManifest(join(root, "node_modules/viem")).version;
   writeFileSync(join(project, "package.json"), "{}");
   installWithNpm(10, [tarball, `viem@${viem}`], project);
@@ -49,14 +49,15 @@ async function packToday(folder: string): Promise<string> {
   return join(folder, `quorate-${readManifest(root).version}.tgz`);
 }
 
-/** Builds a release's tarball as its workflow did, with its own lockfile. That takes minutes, so it's cached. */
-export async function packRelease(release: Release): Promise<string> {
-  const name = `quorate-${release}.tgz`;
+/** Builds the release's tarball as its workflow did, with its own lockfile. That takes minutes, so it's cached. */
+async function packRelease(): Promise<string> {
+  const { version, commit } = LAST_RELEASE;
+  const name = `quorate-${version}.tgz`;
 
   const build = (target: string): void => {
     const sources = mkdtempSync(join(tmpdir(), "quorate-release-"));
     try {
-      extractRelease(release, sources);
+      extractRelease(sources);
       run("npm", ["run", "build", "--", "quorate"], sources);
       mkdirSync(target, { recursive: true });
       copyFileSync(join(sources, "dist", name), join(target, name));
@@ -64,5 +65,5 @@ export async function packRelease(release: Release): Promise<string> {
       rmSync(sources, { recursive: true, force: true });
     }
   };
-  return join(await buildOnce(`packed-${release}`, build, RELEASE_COMMITS[release]), name);
+  return join(await buildOnce("packed-release", build, commit), name);
 }

@@ -44,8 +44,7 @@ export type FirstDay = {
   order(value: number): Promise<void>;
 };
 
-/** @param certifyFlags - For `job certify`. */
-export async function playFirstDay(world: World, page: Page, certifyFlags: string): Promise<FirstDay> {
+export async function playFirstDay(world: World, page: Page): Promise<FirstDay> {
   const { launcher, addMember, tally } = world;
   const members = await Promise.all([...FOUNDERS, ...OTHERS].map(addMember));
   const cast = Object.fromEntries(members.map((member) => [member.name, member])) as Cast;
@@ -68,7 +67,7 @@ export async function playFirstDay(world: World, page: Page, certifyFlags: strin
     const files = [];
     for (const shown of ["result", "everything"]) {
       files.push(join(Lender.folder, `${shown}.json`));
-      await Lender.run(`quorate job certify ${jobId} --show ${shown} ${certifyFlags} --out ${shown}.json`);
+      await Lender.run(`quorate job certify ${jobId} --show ${shown} --evidence --out ${shown}.json`);
     }
     return files;
   };

@@ -22,8 +22,7 @@ export type Years = Tally["counts"] &
     readonly failed: readonly string[];
   };
 
-/** @param certifyFlags - For `job certify`. */
-export async function playYears(world: World, say: (line: string) => void, certifyFlags: string): Promise<Years> {
+export async function playYears(world: World, say: (line: string) => void): Promise<Years> {
   const { chain, launcher, tally } = world;
   let server = world.firstServer;
   const skipTo = async (day: number): Promise<void> => {
@@ -34,7 +33,7 @@ export async function playYears(world: World, say: (line: string) => void, certi
 
   const firstDay = await withPage("years", async (page) => {
     say("Day 0: everyone works, and then goes away");
-    const firstDay = await playFirstDay(world, page, certifyFlags);
+    const firstDay = await playFirstDay(world, page);
 
     say(`Day ${ABSENCE_DAYS}: everyone returns`);
     await skipTo(ABSENCE_DAYS);

@@ -31,9 +31,8 @@ export type World = Launched & {
   addMember(name: string): Promise<Owner>;
 };
 
-/** @param tarball - The package that everyone installs, if it isn't this checkout's. */
-export async function createWorld(scope: Scope, say: (line: string) => void, tarball?: string): Promise<World> {
-  const machine = await createUser({ tarball });
+export async function createWorld(scope: Scope, say: (line: string) => void): Promise<World> {
+  const machine = await createUser();
   scope.after(() => machine.stop());
   // The SDK takes viem from the project that it's in.
   symlinkSync(join(root, "node_modules/viem"), join(machine.installation, "../viem"));

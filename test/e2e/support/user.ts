@@ -76,13 +76,12 @@ export type UserOptions = {
   readonly hasEmptyCache?: boolean;
   /** If this process is root, runs the commands as `nobody`, whose caches are empty. */
   readonly dropsRoot?: boolean;
-  /** The package to install instead of this checkout's. */
-  readonly tarball?: string | undefined;
 };
 
 /** Creates a user with a copy of the installed package. Commands download what else they need with npm. */
 export async function createUser(options: UserOptions = {}): Promise<User> {
-  const { hasEmptyCache = false, dropsRoot = false, tarball = await getTarball() } = options;
+  const { hasEmptyCache = false, dropsRoot = false } = options;
+  const tarball = await getTarball();
   const home = realpathSync(mkdtempSync(join(tmpdir(), "quorate-user-")));
   const folder = join(home, "work");
   const prefix = join(home, "node");

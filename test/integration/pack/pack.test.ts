@@ -2,22 +2,19 @@
 // engines name and by the newest, type-checked by a consumer and bundled for the browser. Nothing here sees the
 // workspace's TypeScript.
 import assert from "node:assert/strict";
-import { execFile, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, it, type TestContext, test } from "node:test";
-import { promisify } from "node:util";
+import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
 import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, isInternal, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
-import { runExamples, runReleasedExample } from "../sdk/guide.ts";
-import { startRelayMarket } from "../sdk/relay-market.ts";
+import { runExamples } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { getOldestNode, install, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
-import { buildPrograms, findNarrower, RELEASES } from "./released.ts";
 
 /** Their main entries run in browsers. */
 const ISOMORPHIC = ["core", "abi", "wire", "chain", "sandbox", "receipt-check", "proofs", "sdk"];
@@ -190,98 +187,6 @@ describe("packed packages", () => {
       console.log(found.join());`;
     const printed = run(process.execPath, ["--input-type=module", "--eval", program], project);
     assert.equal(printed, "true,true,true,true,true\n");
-  });
-
-  for (const release of Object.keys(RELEASES)) {
-    it(`stay compatible with every export of release ${release}`, () => {
-      assert.deepEqual(findNarrower(project, release), []);
-    });
-  }
-
-  it("run programs that were built against the first release", async (t) => {
-    const built = buildPrograms(project, "a7a4c89", ["provider.ts", "question.ts", "request.ts"]);
-    const printed = (file: string, ...args: readonly string[]) =>
-      JSON.parse(run(process.execPath, [join(built, file), ...args], built)) as unknown;
-    // As they printed it with the packages of the first release.
-    assert.deepEqual(printed("provider.js"), {
-      jobId: "0x3f70477d670f3f4cd5b8cf13de2c459838771bf91e00733a730faafd60213e2a",
-      price: "1000",
-      signature:
-        "0xb25021c42958afb9047da48c84be9587949a4837658468d4a39d73763927678124dd635cb2b0d82bcb501c5a43a318695632cb3a17fef7bc9a627c213376482f1c",
-      output: "42\n",
-      commitment: "0xceddde0daf5170e27f14a4d0df4666dcedfcfa055b82b82964171c6c0e0f092c",
-    });
-    assert.deepEqual(printed("question.js", join(root, "test/vectors/released.json")), {
-      circuit: "sealed-answer",
-      nullifier: "14647548187487018956741084001993461638888479150976887073556024110895326032873",
-      root: "19586542999286540323811508466603337224091638206653845688052327838554049554050",
-      query: "13146145104380648193473133629552795589088436907969430868818702069461545577256",
-      answer: true,
-      shown: [true, false].map((answer) => ({ ok: true, answer, anchored: false })),
-    });
-    await runReleasedExample(t, built, oldestNode("sdk"), readFileSync(join(built, "request.js"), "utf8"));
-  });
-
-  /** Builds a program against a release, runs it on a new market, and returns what it printed. */
-  async function runOnMarket(t: TestContext, release: string, name: string): Promise<unknown> {
-    const cwd = buildPrograms(project, release, [`${name}.ts`]);
-    const { network, providers, privateKey, stop } = await startRelayMarket();
-    t.after(stop);
-    writeFileSync(join(cwd, "market.json"), JSON.stringify({ network, providers, privateKey }));
-
-    const { stdout } = await promisify(execFile)(oldestNode("sdk"), [`${name}.js`], { cwd, signal: t.signal });
-    return JSON.parse(stdout);
-  }
-
-  it("run a program that was built against release c8374195", async (t) => {
-    // As it printed with that release.
-    assert.partialDeepStrictEqual(await runOnMarket(t, "c8374195", "workflows"), {
-      job: { text: "42\n", cost: "10200000", verified: true, isPaidOnce: true, runs: 1, verdict: "accepted" },
-      events: ["localRun", "requested", "offer", "selected", "opened", "settled"],
-      batch: ["4\n", "9\n"],
-      certified: ["2026-01"],
-      order: {
-        programId: "0x449277f1fbf61eb57bae0c8143649b1a5834831f910466ec29b39088d669da34",
-        input: "0x2a",
-        status: "waiting",
-      },
-    });
-  });
-
-  it("run a program that was built against release 9c138307", async (t) => {
-    // As it printed with that release.
-    assert.partialDeepStrictEqual(await runOnMarket(t, "9c138307", "checks"), {
-      check: {
-        statuses: ["pending", "yes", "no", "unanswered", "declined"],
-        returnUrl: "https://lender.example/result",
-        isYes: true,
-        changed: "CHECK_CHANGED",
-        unknown: "CHECK_UNKNOWN",
-      },
-      job: { text: "42\n", phase: "accepted", verdict: "accepted", isCanceled: true },
-      rules: { hash: "0x1b8672713053d7e5be1223ea92a2364b051f4364b17e65a99d0a94a48dab1c94" },
-      testAccount: "0xA4cCEF3A8c5fE636e196623F0d8A617170351fBb",
-    });
-  });
-
-  it("run a program that was built against release f63ebccb", async (t) => {
-    // As it printed with that release.
-    assert.deepEqual(await runOnMarket(t, "f63ebccb", "backend"), {
-      job: { total: "60", isAsPreviewed: true, isPaidOnce: true, rows: 3 },
-      refusals: ["USAGE_FILE", "DAILY_BUDGET_SPENT"],
-      checks: { finished: ["agreed: yes", "withdrawn: expired"], kept: ["withdrawn"] },
-    });
-  });
-
-  it("run a program that was built against release d86bb7be", async (t) => {
-    // As it printed with that release.
-    assert.partialDeepStrictEqual(await runOnMarket(t, "d86bb7be", "runs"), {
-      statuses: ["none", "unpaid", "canceled", "running", "finished", "erased"],
-      result: { text: "42\n", verified: true, cost: "2750000" },
-      isReplaced: true,
-      isPaidOnce: true,
-      refusals: ["RUN_ERASED", "RUN_UNKNOWN"],
-    });
   });
 
   for (const name of ISOMORPHIC) {

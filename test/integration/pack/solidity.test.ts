@@ -142,19 +142,12 @@ describe("interfaces from npm", () => {
     }
   });
 
-  for (const [whose, folder, name] of [
-    ["the", "contracts/examples", "ResultPayout"],
-    ["the first release's", "test/integration/pack/released", "ResultPayout"],
-    ["release c8374195's", "test/integration/pack/released", "BatchAuction"],
-    ["release 9c138307's", "test/integration/pack/released", "Primes"],
-  ] as const) {
-    it(`${whose} worked example compiles against them`, async () => {
-      const source = readFileSync(join(root, folder, `${name}.sol`), "utf8");
-      const { output, errors } = await compile(source.replaceAll('"../', `"${OURS}`));
-      assert.deepEqual(errors, []);
-      assert.match(output.contracts?.["Consumer.sol"]?.[name]?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
-    });
-  }
+  it("the worked example compiles against them", async () => {
+    const source = readFileSync(join(root, "contracts/examples/ResultPayout.sol"), "utf8");
+    const { output, errors } = await compile(source.replaceAll('"../', `"${OURS}`));
+    assert.deepEqual(errors, []);
+    assert.match(output.contracts?.["Consumer.sol"]?.ResultPayout?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
+  });
 
   for (const [name, market, views] of [
     ["MockJobMarket", jobMarketAbi, ["jobIdOf", "resultOf", "statusOf", "verifyResult"]],

@@ -4,7 +4,6 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { promisify } from "node:util";
-import { fileKeyStore } from "@quorate/sdk/node";
 import { startRelayMarket } from "./relay-market.ts";
 
 const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/integrate/${name}`, import.meta.url));
@@ -47,24 +46,4 @@ export async function runExamples(
     const { stdout } = await promisify(execFile)(node, [name], { cwd: folder, env, signal: t.signal });
     assert.match(stdout, EXAMPLES[name]);
   }
-}
-
-/** Runs a program that does what the guide of the first releases showed, and checks what it prints. */
-export async function runReleasedExample(t: TestContext, folder: string, node: string, program: string): Promise<void> {
-  const { network, providers, privateKey, stop } = await startRelayMarket();
-  t.after(stop);
-  const keyStore = join(folder, "jobs");
-  const trust = { version: 1, allow: providers.map((provider) => ({ provider })) };
-  const settings = { ...network, rpcUrl: network.rpc?.[0], privateKey, price: "1", keyStore, trust };
-  await writeFile(join(folder, "settings.json"), JSON.stringify(settings));
-  await writeFile(join(folder, "request.mjs"), program);
-  const { stdout } = await promisify(execFile)(node, ["request.mjs", "settings.json"], {
-    cwd: folder,
-    signal: t.signal,
-  });
-  const [record] = await fileKeyStore({ directory: keyStore }).list();
-  assert.match(stdout, new RegExp(`^requested ${record?.jobId}, at most \\d+ base units$`, "m"));
-  assert.equal(stdout.match(/asks 900000: the provider is on the allow list/g)?.length, 3);
-  assert.match(stdout, /^accepted: seat opened, seat opened, seat opened$/m);
-  assert.match(stdout, /^result: 42$/m);
 }

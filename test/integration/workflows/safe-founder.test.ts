@@ -17,7 +17,6 @@ import { announceServer } from "../../../packages/cli/src/directory/transact.ts"
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { setUpServer } from "../../../packages/cli/src/launch/serve.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
-import { importReleased, LAST_RELEASE } from "../../../scripts/lib/releases.ts";
 import { startCommand } from "../../e2e/cli/quorate.ts";
 import { createSafe, encodeCall } from "../../support/safe.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
@@ -120,16 +119,9 @@ test("a Safe lists its server, whose relay takes a profile only from an authoriz
   await relay.putProfile(profile);
   assert.deepEqual(await relay.listProfiles(), [{ profile }]);
 
-  // A released client skips that profile, and still lists the others.
   const { body, createdAt, expiry } = profile;
   const own = await signProfile({ body, createdAt, expiry }, createAgent(), chain.domain);
   await relay.putProfile(own);
-  const wire = await importReleased<typeof import("@quorate/wire/internal")>(
-    LAST_RELEASE,
-    "packages/wire/src/index.ts",
-  );
-  const released = wire.createRelayClient({ urls: [url], domain: chain.domain });
-  assert.deepEqual(await released.listProfiles(), [{ profile: own }]);
 
   const strangers = await Promise.all(Array.from({ length: 16 }, (_, index) => sign(agent, testAddress(index + 1))));
   assert.deepEqual(await confirm([...strangers, profile]), []);

@@ -1,29 +1,19 @@
-// Takes releases from the git history, so that tests can run them.
+// Takes the last release from the git history. No other test runs an earlier version.
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
-import { pathToFileURL } from "node:url";
-import { packageNames, root } from "./workspace.ts";
-
-/** The commit of each release that tests run, oldest first. */
-export const RELEASE_COMMITS = { "0.3.0": "9c138307", "0.4.0": "f63ebccb", "0.5.0": "d86bb7be" } as const;
-
-/** A version in {@link RELEASE_COMMITS}. */
-export type Release = keyof typeof RELEASE_COMMITS;
-
-/** Oldest first. */
-export const RELEASE_VERSIONS = Object.keys(RELEASE_COMMITS) as readonly Release[];
+import { packageNames, root } from "../../../scripts/lib/workspace.ts";
 
 /** The release that users upgrade from. */
-export const LAST_RELEASE = RELEASE_VERSIONS.at(-1) as Release;
+export const LAST_RELEASE = { version: "0.6.0", commit: "b11844bdd" } as const;
 
-/** Writes a release's files into an existing folder. */
-export function extractRelease(release: Release, folder: string): void {
-  const commit = RELEASE_COMMITS[release];
+/** Writes the release's files into an existing folder. */
+export function extractRelease(folder: string): void {
+  const { version, commit } = LAST_RELEASE;
   const isInHistory = spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0;
   if (!isInHistory)
     throw new Error(
-      `Release ${release} (commit ${commit}) isn't in this checkout's git history. Use a full clone, or run: git fetch --unshallow`,
+      `Release ${version} (commit ${commit}) isn't in this checkout's git history. Use a full clone, or run: git fetch --unshallow`,
     );
 
   const archive = join(folder, "release.tar");
@@ -32,7 +22,7 @@ export function extractRelease(release: Release, folder: string): void {
   rmSync(archive);
 }
 
-/** Makes a release's packages import each other. Node finds the other dependencies further up, in the checkout. */
+/** Makes the release's packages import each other. Node finds the other dependencies further up, in the checkout. */
 function linkPackages(folder: string): void {
   const scope = join(folder, "node_modules", "@quorate");
   mkdirSync(scope, { recursive: true });
@@ -47,19 +37,19 @@ function linkPackages(folder: string): void {
 }
 
 /**
- * Returns a folder in `.cache` with a release's sources, which run with this checkout's dependencies.
+ * Returns a folder in `.cache` with the release's sources, which run with this checkout's dependencies.
  *
  * @throws Error if the git history lacks the release.
  */
-export function checkOutRelease(release: Release): string {
+export function checkOutRelease(): string {
   const releases = join(root, ".cache", "releases");
-  const folder = join(releases, RELEASE_COMMITS[release]);
+  const folder = join(releases, LAST_RELEASE.commit);
   if (existsSync(folder)) return folder;
 
   mkdirSync(releases, { recursive: true });
   const draft = mkdtempSync(`${folder}-`);
   try {
-    extractRelease(release, draft);
+    extractRelease(draft);
     linkPackages(draft);
     renameSync(draft, folder);
   } catch (error) {
@@ -68,9 +58,4 @@ export function checkOutRelease(release: Release): string {
     if (!existsSync(folder)) throw error;
   }
   return folder;
-}
-
-/** Imports a release's module by its path in the repository, such as `packages/sdk/src/node.ts`. */
-export function importReleased<Module>(release: Release, path: string): Promise<Module> {
-  return import(pathToFileURL(join(checkOutRelease(release), path)).href);
 }
