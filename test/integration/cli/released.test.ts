@@ -4,21 +4,26 @@ import { basename, join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
 import { deserialize } from "node:v8";
 import { poseidon2Artifact } from "@quorate/abi/artifacts";
-import { agentConfigSchema, createVoteGuard, policySchema, readAgentAddresses, readOpenWork } from "@quorate/agent";
-import { type Hex, jobIdOf, Outcome, type Package } from "@quorate/core";
-import { domainStatus, parseDomainConfig, parseImportMapping, readDomainEarnings } from "@quorate/domain";
-import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs";
+import {
+  agentConfigSchema,
+  createVoteGuard,
+  policySchema,
+  readAgentAddresses,
+  readOpenWork,
+} from "@quorate/agent/internal";
+import { type Hex, jobIdOf, Outcome, type Package } from "@quorate/core/internal";
+import { domainStatus, parseDomainConfig, parseImportMapping, readDomainEarnings } from "@quorate/domain/internal";
+import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs/internal";
 import { checkReceipt } from "@quorate/receipt-check";
 import { withInterpreter } from "@quorate/runtimes";
 import { runPackage } from "@quorate/sandbox";
 import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
 import type { CheckClient } from "@quorate/sdk/internal/checks";
 import { getFingerprint, isAuthentic, selectNews } from "@quorate/sdk/internal/directory";
-import { fileCheckStore } from "@quorate/sdk/internal/node";
-import { listRuns } from "@quorate/sdk/jobs";
-import { fileQueryStore, fileRunStore, fileSubjectStore } from "@quorate/sdk/node";
-import { rowsToTasks } from "@quorate/sdk/tasks";
-import { isLeaving, openDatabase } from "@quorate/service";
+import { listRuns } from "@quorate/sdk/internal/jobs";
+import { fileCheckStore, fileQueryStore, fileRunStore, fileSubjectStore } from "@quorate/sdk/internal/node";
+import { rowsToTasks } from "@quorate/sdk/internal/tasks";
+import { isLeaving, openDatabase } from "@quorate/service/internal";
 import { startLimitedNode, testHash } from "@quorate/testkit";
 import { getSavedDefinitionPath, readDefinition } from "../../../packages/cli/src/data-provider/create.ts";
 import { readDataProviderSettings } from "../../../packages/cli/src/data-provider/settings.ts";

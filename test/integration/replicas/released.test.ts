@@ -6,7 +6,7 @@ import { type TestContext, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { postgresStore } from "@quorate/postgres";
 import { type Connection, checkCertificate, encodeCertificate, type JobRequest, parseCertificate } from "@quorate/sdk";
-import { listRuns, type RunOptions } from "@quorate/sdk/jobs";
+import { listRuns, type RunOptions } from "@quorate/sdk/internal/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { fakeClock, startLimitedNode } from "@quorate/testkit";
 import { encodeFunctionData, type Hex, pad } from "viem";

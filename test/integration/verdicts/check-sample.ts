@@ -1,5 +1,5 @@
 // Checks a sample as its reader would.
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { type CheckedCertificate, checkCertificate, type MarketClient } from "@quorate/sdk";
 import { checkLinkResult, type LinkClient, openLink, parseLinkFile } from "@quorate/sdk/internal/links";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";

@@ -5,12 +5,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { drawRegistryAbi } from "@quorate/abi";
-import { encodePackage, withDataNote } from "@quorate/core";
-import { encodeCertificate, hashRules, parseCertificate } from "@quorate/sdk";
+import { encodePackage, withDataNote } from "@quorate/core/internal";
+import { encodeCertificate, parseCertificate } from "@quorate/sdk";
+import { hashRules } from "@quorate/sdk/certificates";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import {
   checkLinkResult,
-  fetchAnnouncement,
   findReward,
   openLink,
   openRewardLink,
@@ -20,6 +20,7 @@ import {
 import { loadProgram } from "@quorate/sdk/node";
 import { testAddress } from "@quorate/testkit";
 import { concat, getAbiItem, pad, sha256, toFunctionSelector } from "viem";
+import { fetchAnnouncement } from "../../../packages/sdk/src/links/read-link.ts";
 import { unpackForTest } from "../../support/released.ts";
 import { checkSample, createLinkClient } from "./check-sample.ts";
 import { released } from "./samples.ts";
