@@ -1,6 +1,7 @@
 // Keeps tests from going unrun, and the tiers from outgrowing their budgets.
 import { checkMain } from "./lib/check.ts";
 import { repositoryFiles } from "./lib/files.ts";
+import { ALWAYS_RUN } from "./test/always-run.ts";
 import { COSTS_FILE, type Costs, readCosts, sumCpuSeconds } from "./test/costs.ts";
 import { addPrerequisites, findCiSteps, findTier, listStepFiles } from "./test/select.ts";
 import { formatShard, listShards } from "./test/shards.ts";
@@ -39,6 +40,26 @@ export function checkPrerequisites(steps: readonly Step[]): readonly string[] {
   );
 }
 
+/** No test of these topics waits for its shard, and no pattern has lost its tests to a new name. */
+export function checkAlwaysRun(
+  steps: readonly Step[],
+  files: readonly string[],
+  topics: typeof ALWAYS_RUN = ALWAYS_RUN,
+): readonly string[] {
+  const tests = steps.flatMap((step) => [step.name, ...listStepFiles(step, files)].map((name) => ({ name, step })));
+
+  return Object.entries(topics).flatMap(([topic, patterns]) => {
+    const sharded = tests.filter(
+      ({ name, step }) => step.tier === "extended" && patterns.some((each) => each.test(name)),
+    );
+    const unused = patterns.filter((pattern) => !tests.some(({ name }) => pattern.test(name)));
+    return [
+      ...sharded.map(({ name }) => `${name} tests ${topic}, but runs in only one shard: move it to the core tier`),
+      ...unused.map((pattern) => `No test of ${topic} matches ${pattern}: update scripts/test/always-run.ts`),
+    ];
+  });
+}
+
 /** Every step has its own recorded cost, and every cost a step. */
 export function checkCosts(steps: readonly Step[], costs: Costs): readonly string[] {
   const names = steps.map(({ name }) => name);
@@ -72,8 +93,10 @@ export function checkBudgets(all: readonly Step[], costs: Costs): readonly strin
 await checkMain(import.meta.url, "Checks that every test has a tier, and that the tiers fit their budgets.", () => {
   const steps = listSteps();
   const costs = readCosts();
+  const files = repositoryFiles();
   return [
-    ...checkTestFiles(steps, repositoryFiles()),
+    ...checkTestFiles(steps, files),
+    ...checkAlwaysRun(steps, files),
     ...checkPrerequisites(steps),
     ...checkCosts(steps, costs),
     ...checkBudgets(steps, costs),

@@ -74,11 +74,11 @@ jobs:
           done
 
   full:
-    name: npm run test:full (${{ matrix.shard }}/6)
+    name: npm run test:full (${{ matrix.shard }}/9)
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6]
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9]
     runs-on: ubuntu-24.04
     # The tier installs Debian's packages, and bubblewrap needs to create namespaces.
     container:
@@ -89,7 +89,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # Tests run earlier releases from the history.
+          # The upgrade test takes the last release from the history.
           fetch-depth: 0
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -104,7 +104,7 @@ jobs:
           path: ~/.cache/quorate-build
           key: build-${{ matrix.shard }}-${{ hashFiles('circuits/**', 'contracts/**', 'test/contracts/**', 'scripts/circuits/**', 'package-lock.json') }}
           restore-keys: build-${{ matrix.shard }}-
-      - run: npm run test:full -- --shard ${{ matrix.shard }}/6
+      - run: npm run test:full -- --shard ${{ matrix.shard }}/9
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

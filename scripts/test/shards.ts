@@ -8,7 +8,7 @@ import type { Step } from "./step.ts";
 export type Shard = { readonly index: number; readonly count: number };
 
 /** The matrix in .github/workflows/test.yml has the same number. */
-const CI_SHARD_COUNT = 6;
+const CI_SHARD_COUNT = 9;
 
 export const formatShard = ({ index, count }: Shard): string => `${index}/${count}`;
 

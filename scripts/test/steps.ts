@@ -22,28 +22,50 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/run-job": { tier: "quick" },
   "integration sdk/run-batch": { tier: "quick" },
 
-  // Verdicts, locks and TLS.
+  // Payments. See always-run.ts for these three groups.
+  "integration agent": { tier: "core" },
+  "integration agent/kill": { tier: "core" },
+  "integration agent/orders": { tier: "core" },
+  "integration agent/unfair-orders": { tier: "core" },
+  "integration attacks": { tier: "core", after: ["compile"] },
+  "integration chain/outbox": { tier: "core", after: ["compile"] },
+  "integration chain/outbox-kill": { tier: "core", after: ["compile"] },
+  "integration cli/batches": { tier: "core" },
+  "integration cli/external-accounts": { tier: "core" },
+  "integration cli/pruned": { tier: "core" },
+  "integration cli/python-versions": { tier: "core" },
+  "integration cli/second-panel": { tier: "core" },
+  "integration cli/shared-connection": { tier: "core" },
+  "integration cluster/runs": { tier: "core" },
+  "integration contracts": { tier: "core", after: ["compile"] },
+  "integration differential": { tier: "core", after: ["compile"] },
+  "integration domain": { tier: "core" },
+  "integration queries": { tier: "core", after: ["compile"] },
+  "integration sdk": { tier: "core", after: ["compile"] },
+  "integration sdk/saved-runs": { tier: "core" },
+  "integration workflows": { tier: "core" },
+
+  // Verdicts.
+  "integration circuits/receipts": { tier: "core", after: ["compile"] },
+  "integration cli/links": { tier: "core" },
+  "integration cli/verify-receipt": { tier: "core" },
   "integration sdk/certificate": { tier: "core" },
   "integration sdk/changed-jobs": { tier: "core" },
   "integration sdk/draws": { tier: "core" },
   "integration sdk/draw-registry": { tier: "core" },
-  "integration chain/bad-endpoint": { tier: "core" },
-  "integration circuits/receipts": { tier: "core", after: ["compile"] },
-  "integration cli/verify-receipt": { tier: "core" },
-  "integration projects": { tier: "core" },
+  "integration tables": { tier: "core" },
+  "integration web": { tier: "core", after: ["web build"] },
+
+  // Stored formats. `released` is every file with that word in its name, from any folder.
+  released: { tier: "core", after: ["compile", "web build"], isolation: "process" },
   "integration replicas": { tier: "core" },
+
+  // Locks, TLS and projects.
+  "integration chain/bad-endpoint": { tier: "core" },
   "integration cluster/state": { tier: "core" },
   "integration cluster/connect": { tier: "core" },
   "integration cluster/revocation": { tier: "core" },
-
-  "integration sdk/saved-runs": { tier: "core" },
-  "e2e tutorials": { tier: "core", after: ["packed"] },
-  // Every file with "released" in its name, from any folder.
-  released: { tier: "core", after: ["compile", "web build"], isolation: "process" },
-  "integration releases/compare": { tier: "core" },
-  // These two build and run the programs of each release.
-  "integration pack/pack": { tier: "core", after: ["packed"] },
-  "integration pack/solidity": { tier: "core", after: ["packed", "compile"] },
+  "integration projects": { tier: "core" },
 
   "e2e acceptance": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e cli": { after: ["compile"] },
@@ -52,39 +74,36 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e queries": { after: ["web build"] },
   "e2e rewards": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e start": { after: ["packed", "git install"], isolation: "process" },
-  "integration agent/kill": {},
-  "integration agent/orders": {},
-  "integration agent/unfair-orders": {},
-  "integration attacks": { after: ["compile"] },
+  "e2e tutorials": { after: ["packed"] },
   "integration chain": { after: ["compile"], isolation: "process" },
   "integration circuits": { after: ["compile", "keys"] },
-  "integration contracts": { after: ["compile"] },
-  "integration differential": { after: ["compile"] },
   "integration pack": { after: ["packed", "git install"], isolation: "process" },
-  "integration queries": { after: ["compile"] },
-  "integration sdk": { after: ["compile"] },
-  "integration web": { after: ["web build"] },
+  "integration pack/pack": { after: ["packed"] },
+  "integration pack/solidity": { after: ["packed", "compile"] },
 };
 
-/** Steps in which one test or suite walks through a whole guide or market, or through every call of a release. */
-const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|rewards|start|tutorials)$|^integration releases/;
+/** Steps in which one test or suite walks through a whole guide or market. */
+const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|rewards|start|tutorials)$/;
 
 /** The packages whose unit tests are light enough for `npm test`. The others are in the core tier. */
 const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", "relay", "sdk", "tables", "wire"];
 
-/** The browser tests of money and secrets. */
+/** The browser tests of money, secrets and verdicts. */
 const CORE_SPECS = [
   "cheap-payment",
   "check-privacy",
   "consent-refused",
   "overdue-question",
   "phone-wallet",
+  "scripted/announce-link",
   "scripted/contract-account",
   "scripted/draw-once",
   "scripted/durable-pay",
   "scripted/earlier-jobs",
   "scripted/other-browser",
   "scripted/resume-request",
+  "scripted/second-panel",
+  "scripted/show-to-others",
 ].map((name) => `test/e2e/web/${name}.spec.ts`);
 
 /** In one piece, the other tests with real agents would unbalance the shards. Each part starts its own market. */
@@ -170,7 +189,7 @@ function listPackageSteps(): readonly Step[] {
 function createSmokeStep(name: string, command: string): Step {
   return {
     name,
-    tier: "extended",
+    tier: name === "chaos upgrade" ? "core" : "extended",
     after: ["compile", "web build"],
     // Seven agents of the installed package keep real deadlines.
     ...(name === "chaos succession" && { after: ["packed"], conflicts: MARKET_STEPS }),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { checkBudgets, checkCosts, checkPrerequisites, checkTestFiles } from "../check-tiers.ts";
+import { checkAlwaysRun, checkBudgets, checkCosts, checkPrerequisites, checkTestFiles } from "../check-tiers.ts";
 import { root } from "../lib/workspace.ts";
 import { type Costs, readCosts, sortByCriticalPath, updateCosts } from "./costs.ts";
 import { describeOtherShards, findCiSteps, findTier } from "./select.ts";
@@ -59,7 +59,7 @@ describe("shards", () => {
   });
 
   it("are picked by the commit's hash", () => {
-    const picked = ["6", "7", "8", "9", "a", "b"].map((last) => getCommitShard(last.padStart(40, "f")));
+    const picked = [..."012345678"].map((last) => getCommitShard(last.padStart(40, "f")));
     assert.deepEqual(picked, listShards());
   });
 
@@ -134,6 +134,22 @@ describe("the check of the tiers", () => {
     ]);
   });
 
+  it("finds a payment's test that only one shard runs, and a pattern that matches none", () => {
+    const work = (file: string): Work => ({ kind: "node-test", files: [file], isolation: "none" });
+    const steps = [
+      { ...step("always", "core"), work: work("pay-once.test.ts") },
+      { ...step("sometimes"), work: work("pay-twice.test.ts") },
+      { ...step("unrelated"), work: work("fonts.test.ts") },
+      step("chaos refunds"),
+    ];
+
+    assert.deepEqual(getCauses(checkAlwaysRun(steps, [], { payments: [/^pay/, /refunds/, /escrow/] })), [
+      "pay-twice.test.ts tests payments, but runs in only one shard",
+      "chaos refunds tests payments, but runs in only one shard",
+      "No test of payments matches /escrow/",
+    ]);
+  });
+
   it("finds a step that needs a later tier", () => {
     const steps = [step("packed", "core"), step("smoke", "quick", "packed"), step("launch", "extended", "packed")];
     assert.deepEqual(checkPrerequisites(steps), ['"smoke" is in the quick tier, but needs "packed" of the core tier']);
@@ -154,7 +170,7 @@ describe("the check of the tiers", () => {
     assert.deepEqual(checkBudgets(steps, toCosts(seconds)), []);
     assert.deepEqual(getCauses(checkBudgets(steps, toCosts({ ...seconds, quick: 433 }))), [
       "npm test costs 433 CPU seconds, over its budget of 432",
-      ".ci/run with shard 1/6 costs 3601 CPU seconds, over its budget of 3600",
+      ".ci/run with shard 1/9 costs 3601 CPU seconds, over its budget of 3600",
     ]);
   });
 });
