@@ -58,6 +58,6 @@ for (const [title, [text, leftOut, guessed]] of Object.entries(cases)) {
   });
 }
 
-test("a starred line can still be skipped, as releases asked for", async () => {
+test("a starred line can still be skipped", async () => {
   assert.deepEqual((await read(MASKED, { skipLines: [4] })).leftOut, [4]);
 });

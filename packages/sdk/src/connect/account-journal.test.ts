@@ -21,7 +21,7 @@ function createFolder(t: TestContext): string {
   return folder;
 }
 
-/** The stores of release 0.2.0. */
+/** Stores that only use an account folder. */
 function openReleased(home: string) {
   const folder = join(home, "sdk", `1-0x${"b".repeat(40)}`, owner.account);
   const sdk = toSendingStore(fileRunStore({ directory: join(folder, "sending") }));

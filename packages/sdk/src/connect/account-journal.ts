@@ -11,8 +11,8 @@ import { toSendingStore } from "./sending-store.ts";
 /**
  * Opens an account's lock and journal in a state folder, which the command line and `connect` share.
  *
- * Two kinds of processes only look in an account folder, so the store also locks and updates a copy there: those of
- * release 0.2.0, and containers that share a `directory` but no state folder.
+ * Containers that share a `directory` but no state folder only look in an account folder, and a stored journal may only
+ * be there. So the store also locks and updates a copy in each.
  *
  * @param directory The account folder, if the caller chose where it is. The state folder is then optional.
  */
@@ -23,16 +23,16 @@ export function openSendingStore(
 ): SendingStore {
   const path = join(home, "sending");
   const shared = fileSendingStore(path);
-  const released = listAccountFolders(home)
+  const copies = listAccountFolders(home)
     .filter((folder) => folder.chainId === chainId && isAddressEqual(folder.account, account))
     .map((folder) => join(folder.path, "sending"))
     .filter(isWritable);
-  if (directory === undefined) return joinStores(shared, [shared, ...openCopies(released)]);
+  if (directory === undefined) return joinStores(shared, [shared, ...openCopies(copies)]);
 
   const own = join(directory, "sending");
   mkdirSync(own, { recursive: true, mode: 0o700 });
   if (!isWritable(existsSync(path) ? path : home)) return openCopy(own);
-  return joinStores(openCopy(own), [shared, ...openCopies([own, ...released])]);
+  return joinStores(openCopy(own), [shared, ...openCopies([own, ...copies])]);
 }
 
 /** Each folder once, and in the same order everywhere, so that taking their locks can't deadlock. */

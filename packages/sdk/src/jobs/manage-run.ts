@@ -139,7 +139,7 @@ function runUnknown(): FatalError {
 }
 
 /**
- * Refuses an unpaid request that only its call can renew: one that has expired, or that an earlier release loaded. It
+ * Refuses an unpaid request that only its call can renew: one that has expired, or that has no call hash. It
  * cancels one that `cancelRun` came too early to find.
  *
  * @throws FatalError `REQUEST_EXPIRED`

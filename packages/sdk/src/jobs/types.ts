@@ -180,7 +180,7 @@ export type RunOutput = {
   /** Providers of any of its jobs that revealed something other than this machine's result. */
   readonly dishonest: readonly Address[];
   readonly run: Run;
-  /** Says so if it was paid for when its program or data was read differently, as by an earlier release. */
+  /** Says so if it was paid for when its program or data was read differently, as before an update. */
   readonly warnings?: readonly string[];
 };
 

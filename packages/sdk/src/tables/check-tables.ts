@@ -44,7 +44,7 @@ type Finding = {
   readonly facts: TableFindings["facts"];
 };
 
-/** Adds the English texts that a translation for an earlier release lacks. */
+/** Adds the English texts that a translation lacks. */
 export function completeWording(wording: TableWording): Required<TableWording> {
   return { leftOut: { ...tableWording.leftOut, sum: wording.rows }, withheld: tableWording.withheld, ...wording };
 }

@@ -27,7 +27,7 @@ export function describeChoices(
   return {
     tableColumns: roles.join("; "),
     tableIgnored: quoteAll(ignore),
-    // 0.4.0 recorded values in the order of their rows, which can tell who cast each ballot.
+    // A stored record may have its values in the order of their rows, which can tell who cast each ballot.
     tableFilter: Object.entries(where)
       .map(([column, { keep }]) => `${quote(column)} = ${quoteAll(keep.toSorted())}`)
       .join("; "),

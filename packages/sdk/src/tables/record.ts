@@ -20,7 +20,7 @@ export type TableChoices = Partial<Omit<TableMapping, "version">> &
 export type RecordedTable = {
   /** Its name in the package. */
   readonly file: string;
-  /** The file's own SHA-256 if it's the original, or else {@link NO_ORIGINAL}. Up to 0.5.0, always the original's. */
+  /** The file's own SHA-256 if it's the original, or else {@link NO_ORIGINAL}. Stored jobs may have the original's. */
   readonly original: string;
   readonly choices: TableChoices;
   readonly isConfirmed: boolean;
@@ -46,7 +46,7 @@ export type TableRecord = {
   readonly tables: readonly RecordedTable[];
 };
 
-/** Released checkers need a hash here. A real one would let anyone test guesses at the columns that were left out. */
+/** The record's format needs a hash here. A real one would let anyone test guesses at the columns that were left out. */
 export const NO_ORIGINAL: string = "0".repeat(64);
 
 /** Records hold these names. */
@@ -196,9 +196,8 @@ export function isPlainReading(choices: TableChoices): boolean {
 }
 
 /**
- * Released checkers refuse unknown members, and their readers upgrade when they like. So each version that adds
- * something has its own line, in a repeated member: 0.4.0 parses the whole note, which discards all but the last, and
- * 0.5.0 reads the first line.
+ * A checker refuses unknown members. So each version of the record that adds something has its own line, in a repeated
+ * member: parsing the whole note gives version 1, and its first line is version 2.
  */
 export function serializeRecord(record: TableRecord): string {
   const second = mapChoices(record, ({ endsWithTotal, ...choices }) => choices);
@@ -233,7 +232,7 @@ export function readTableRecord(pkg: Package): TableRecord | undefined {
   }
 }
 
-/** Whether a job has the hash of a table that it doesn't include, as those up to 0.5.0 do. */
+/** Whether a job has the hash of a table that it doesn't include, as stored jobs may. */
 export function hasOriginalHash(pkg: Package): boolean {
   const { tables = [] } = readTableRecord(pkg) ?? {};
   return tables.some(

@@ -44,7 +44,7 @@ export async function rereadOriginal(
   original: Uint8Array,
   claimed: RecordedTable | undefined,
 ): Promise<RereadTable | undefined> {
-  // Releases dropped more rows with asterisks. Naming those rows tells the reader more than a refusal would.
+  // A stored job may lack every row with asterisks. Naming those rows tells the reader more than a refusal would.
   for (const hasStarredTotals of [undefined, true]) {
     const read = await unlessRefused(() => readAsClaimed(table, original, claimed, hasStarredTotals));
     const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;

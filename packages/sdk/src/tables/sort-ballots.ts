@@ -44,7 +44,7 @@ export function canShowBallots(pkg: Package): boolean {
   return data.every(areBallotsSorted) && !(hasOriginalHash(pkg) && data.some(canGuessOrder));
 }
 
-/** Jobs up to 0.5.0 name their original's hash. Whoever knows the other columns can try each order of ballots against it. */
+/** A stored job may name its original's hash. Whoever knows the other columns can try each ballot order against it. */
 function canGuessOrder(sorted: Uint8Array): boolean {
   const ballots = new TextDecoder().decode(sorted).trimEnd().split("\n").slice(1);
 

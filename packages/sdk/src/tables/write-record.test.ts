@@ -158,7 +158,7 @@ const TABLE: RecordedTable = {
 };
 
 for (const [what, changes, versions] of [
-  ["what 0.4.0 knows", {}, "1"],
+  ["what version 1 has", {}, "1"],
   ["reasons", { reasons: { total: 1 } }, "2 1"],
   ["a private filter", { choices: { privateFilters: { A: { action: "keep", lines: [] } } } }, "2"],
   ["a stale answer", { stale: ["dates"] }, "2"],

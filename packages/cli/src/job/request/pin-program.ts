@@ -17,7 +17,7 @@ export type PinnedProgram = {
  * Resolves a program's bare name to the version that a series or batch started with, so that an upgrade doesn't change
  * its rules halfway.
  *
- * @param earlier - The stored state, if it has started. Releases that stored no ID had version 1.0 of every ready
+ * @param earlier - The stored state, if it has started. One without an ID has version 1.0 of every ready
  *   program.
  * @param set - The settings, which can choose a version.
  */

@@ -33,7 +33,7 @@ export function withSecondPanelOptions(command: Command): Command {
 
 /**
  * Turns the flags into workflow parameters. With `--yes` no one sees the total, so a second panel needs one of the
- * flags. That way an existing script never spends more than it used to.
+ * flags.
  *
  * @throws FatalError `USAGE_SECOND_PANEL`
  */

@@ -211,7 +211,7 @@ function describe({ sentence, result, program }: NonNullable<Run["certificate"]>
   return [
     escapeHtml(sentence),
     ...(result === undefined ? [] : [`<pre>${escapeHtml(result)}</pre>`]),
-    // Sentences that earlier releases stored don't say that the program is hidden.
+    // A stored sentence may not say that the program is hidden.
     `<small>Program: ${escapeHtml(program ?? "not shown")}</small>`,
   ].join("");
 }

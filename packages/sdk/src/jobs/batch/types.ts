@@ -118,6 +118,6 @@ export type BatchOutput = BatchProgress & {
   readonly results: readonly (TaskResult | undefined)[];
   /** The jobs that gave no results, with their errors. */
   readonly problems: readonly BatchProblem[];
-  /** Says so if it was paid for when its program or data was read differently, as by an earlier release. */
+  /** Says so if it was paid for when its program or data was read differently, as before an update. */
   readonly warnings?: readonly string[];
 };

@@ -50,7 +50,7 @@ export type RunState = {
   /** Its key in the run store. */
   readonly key: string;
   readonly fingerprint: string;
-  /** Hash of what the caller passed. Releases up to 0.4.0 saved none, and 0.5.0 only for a connection. */
+  /** Hash of what the caller passed. Runs up to format 5 have none, and neither has one of a caller's own package. */
   readonly callHash?: string | undefined;
   /** The file that its jobs start, if that's a newer Python than the default. */
   readonly interpreter?: string | undefined;

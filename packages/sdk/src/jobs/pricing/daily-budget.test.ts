@@ -162,7 +162,7 @@ test("the day's settled jobs take one read, and no lookup", async (t) => {
   );
 });
 
-test("the records of 0.4.0 count once unless they're unpaid, even if their migration crashes", async (t) => {
+test("records of single jobs count once unless they're unpaid, even if their migration crashes", async (t) => {
   const { runStore, chain, save, settle, assertLeft } = setUp();
   await settle(9, 1n);
   for (const job of [1, 2, 3]) await runStore.put(`daily-${testHash(job)}`, '{"version":1,"escrow":"3","at":0}');
@@ -173,7 +173,7 @@ test("the records of 0.4.0 count once unless they're unpaid, even if their migra
   await assert.rejects(assertLeft(3n), /crashed/);
   await assertLeft(3n);
 
-  // What a replica on 0.4.0 reads.
+  // The ledger, read as one job.
   const [key = "", ...others] = await runStore.keys("daily-");
   const { version, escrow, at } = JSON.parse((await runStore.get(key)) ?? "");
   assert.deepEqual([version, escrow, at, others], [1, "7", 0, []]);

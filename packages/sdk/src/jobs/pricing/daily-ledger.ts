@@ -36,8 +36,7 @@ const entrySchema = z.object({
   expiry: z.number().optional(),
 });
 
-// Release 0.4.0 has a record without `entries` for each job. It reads a ledger as one large job, so a replica that
-// isn't upgraded yet keeps to the budget too.
+// Stores of format 5 have a record without `entries` for each job. A ledger also has the members of one large job.
 const recordSchema = entrySchema.extend({
   version: z.literal(1),
   entries: z.record(z.string(), entrySchema).optional(),

@@ -46,7 +46,7 @@ for (const code of ["JOB_REPORTED", "JOB_FAILED", "JOB_INCONCLUSIVE", "RESULT_WR
   });
 }
 
-test("retries a period that an earlier release left stuck on a report, and counts its cost once", async () => {
+test("retries a period that is stuck on a report, and counts its cost once", async () => {
   for (const earlier of [
     { jobId: OLD, cost: 100n, state: "accepted" },
     { jobId: OLD, cost: 0n, state: "begun" },
