@@ -41,6 +41,8 @@ export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./directory/
 export { addDeploymentBlock } from "./directory/find-deployment.ts";
 export { followMarket, type Market } from "./directory/follow-market.ts";
 export { testTokenBuild } from "./directory/generated/builds.ts";
+export { jobOrdersV1Build } from "./directory/job-orders-v1.ts";
+export { fetchDeployments, findReplacement, type Served } from "./directory/launcher-signed.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./directory/link.ts";
 export { cleanFounders, type Listing, pickLater } from "./directory/listing.ts";
 export {
@@ -60,5 +62,3 @@ export { SERVER_POLL_MS, updateListing } from "./directory/update-listing.ts";
 export { describeUnconfirmed, type Finding, MARKET_WINDOWS, verifyContracts } from "./directory/verify-contracts.ts";
 export { CREATE2_PROXY, deploySingleton } from "./internal/sending/deploy-singleton.ts";
 export { sendCall } from "./internal/sending/send-call.ts";
-export { jobOrdersV1Build } from "./legacy/job-orders-v1.ts";
-export { fetchDeployments, findReplacement, type Served } from "./legacy/signed-directory.ts";

@@ -23,7 +23,6 @@ export { getKeptPackage, matchRuns } from "./jobs/find/match-runs.ts";
 export { checkProjectRun, NOT_CHECKED } from "./jobs/project-check.ts";
 export { getIdentities } from "./jobs/to-draft.ts";
 export { adviseProject, findMissingFile } from "./legacy/loader/index.ts";
-export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";
 export { readInstalledFile } from "./load/installed-file.ts";

@@ -2,7 +2,6 @@ import { FatalError } from "@quorate/core";
 import { interpretCell } from "./internal/cells/interpret-cell.ts";
 import { createEvidence } from "./internal/columns/evidence.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
-import type { Release } from "./legacy/index.ts";
 import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 
@@ -32,8 +31,6 @@ export type Cells = {
   readonly columns: readonly string[];
   readonly rows: readonly RawRow[];
   readonly source: OpenTable;
-  /** Reads the columns as that release did, mistakes included. Only for finding the runs that it paid for. */
-  readonly release?: Release | undefined;
 };
 
 /**

@@ -25,9 +25,8 @@ export const REQUESTER_MODULES: GuardModules = {
   filters: {
     package: "tables",
     sources: [
-      "mapping/{edit-filters,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
+      "mapping/{edit-filters,guess-private,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
       "ballots/{prepare-ballots,read-times,second-votes}.ts",
-      "legacy/guess-private.ts",
     ],
     tests: ["{ballots,mapping}/*.test.ts", "prepare-table.test.ts"],
   },

@@ -15,13 +15,8 @@ import {
   runJob,
   startRun,
 } from "@quorate/sdk/internal/jobs";
-import {
-  type Connection,
-  connect,
-  type JobRequest,
-  loadProgram,
-  loadReleasedPackages,
-} from "@quorate/sdk/internal/node";
+import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
+import { sha256, toBytes } from "viem";
 import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
 import { saveResult } from "../../../packages/sdk/src/requester/results/saved-result.ts";
 import { temporaryFolder } from "./fixture.ts";
@@ -70,7 +65,7 @@ async function payAndStop(quorate: Connection, request: JobRequest): Promise<voi
   await assert.rejects(quorate.runJob(request, { signal: stop.signal, onEvent }), { name: "AbortError" });
 }
 
-/** One call, in a release whose loader makes this program of it, or refuses it. */
+/** One call, with a loader that makes this program of it, or refuses it. */
 function loadedAs(source: string | undefined) {
   const load = async () => {
     if (source === undefined) throw new FatalError("USAGE_FILE", "refused");
@@ -448,7 +443,7 @@ it("results survive JSON.stringify", async (t) => {
   assert.equal(toJson(await quorate.runBatch({ ...script, tasks: [{}] })).cost, "2750000");
 });
 
-it("no call reads all of 10,000 stored runs", async (t) => {
+it("of 10,000 stored runs, only those without an id are read, and only once", async (t) => {
   const { quorate, store, values } = await setUp(t);
   await quorate.runJob(invoice);
 
@@ -463,8 +458,12 @@ it("no call reads all of 10,000 stored runs", async (t) => {
     values.set(path.replace(run.key, key), JSON.stringify({ ...run, key, callHash: undefined }));
   }
 
+  const countReads = () => store.get.mock.calls.filter(({ arguments: [key] }) => copies.has(key)).length;
+
   const series = { id: "monthly", every: "month", budget: "10", getJob: () => script } as const;
   await quorate.runSeries(series, { onCertificate() {} });
+  assert.equal(countReads(), 0);
+  await quorate.runJob(script);
   await quorate.runJob(script);
   await assert.rejects(quorate.runJob({ ...script, id: "next" }, DECLINE), { code: "RUN_DECLINED" });
   await quorate.cancelJob((await quorate.getRun("next"))?.jobId ?? "0x");
@@ -474,12 +473,11 @@ it("no call reads all of 10,000 stored runs", async (t) => {
 
   assert.doesNotMatch([...values.keys()].join(), /result-/, "a result that nobody can erase");
 
-  const reads = store.get.mock.calls.filter(({ arguments: [key] }) => copies.has(key)).length;
-  assert.ok(reads <= 16, `${reads} reads`);
+  assert.equal(countReads(), 5_000);
 });
 
 for (const name of [undefined, "Door prize"]) {
-  it(`finishes a draw whose whole file a release locked, ${name ? "with" : "without"} a name`, async (t) => {
+  it(`finishes a draw that was locked with its whole file, ${name ? "with" : "without"} a name`, async (t) => {
     const { quorate } = await setUp(t);
     const { chain } = market;
     const source = { program: "draw", files: { "guests.csv": "name,email\nAda,a@example.org\nBen,b@example.org\n" } };
@@ -487,12 +485,15 @@ for (const name of [undefined, "Door prize"]) {
       void (step === "waiting" && chain.test.mine({ blocks: 5, interval: 1 }));
     const draw = { name, seedFrom: "block", onProgress } as const;
 
-    const [released = assert.fail()] = await loadReleasedPackages(source, { rehearse: true });
-    const locked = toFixedDraw(released, ["seed", "from"]);
+    const locked = toFixedDraw(await loadProgram({ ...source, settings: { seed: "1".repeat(64), from: "dice" } }), [
+      "seed",
+      "from",
+    ]);
+    assert.equal(locked.list, sha256(toBytes(source.files["guests.csv"])).slice(2));
     await drawSeed({ ...chain.client(1), sending: memorySendingStore() }, { ...draw, draw: locked });
 
     const { text, warnings } = await quorate.runJob({ ...script, ...source, draw });
     assert.equal(JSON.parse(text).listHash, locked.list);
-    assert.match(warnings.join(), /An earlier release locked/);
+    assert.match(warnings.join(), /locked with its whole file/);
   });
 }

@@ -1,149 +1,218 @@
-// 0.4.0 pays for a script that it loads differently than today's code does. The upgrade scenario covers `runJob`.
+// Paid runs that were saved without a call hash, and whose call now loads another package.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, it, type TestContext } from "node:test";
+import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { runPackage } from "@quorate/sandbox";
-import * as jobs from "@quorate/sdk/internal/jobs";
-import * as today from "@quorate/sdk/internal/node";
-import { checkOutRelease, importReleased } from "../../../scripts/lib/releases.ts";
+import type { QuorateError } from "@quorate/core";
+import { startRelay } from "@quorate/relay";
+import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
+import { connect, loadProgram } from "@quorate/sdk/node";
 import { root } from "../../../scripts/lib/workspace.ts";
+import { unpackReleasedData } from "../../support/released.ts";
+import { startAnvil } from "../chain/anvil.ts";
 import { joinMarket, PASSPHRASE } from "../cli/scripted-market.ts";
-import { temporaryFolder } from "../sdk/fixture.ts";
+import { connectChain, temporaryFolder } from "../sdk/fixture.ts";
 import { type RelayMarket, startRelayMarket } from "../sdk/relay-market.ts";
 
-/** The comment made 0.4.0 keep one file's space, so that the script missed that file. */
-const FILES = {
-  "join.js": `// Such as part 2.txt
-import fs from "node:fs";
-print(fs.readdirSync(".").filter((name) => /^part_/.test(name)).map((name) => fs.readFileSync(name, "utf8")).join("+"));`,
-  "part 1.txt": "first",
-  "part 2.txt": "second",
-};
-
-let market: RelayMarket;
-before(async () => {
-  market = await startRelayMarket();
-});
-after(() => market.stop());
-
-async function countPaid(): Promise<number> {
-  const { public: client, domain } = market.chain;
-  const opened = { address: domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
-  return (await client.getContractEvents(opened)).length;
+/** The one ID that a call's stop names. */
+async function getNamedId(call: Promise<unknown>): Promise<string> {
+  const { code, details } = (await call.then(
+    () => assert.fail("It didn't stop."),
+    (error) => error,
+  )) as QuorateError;
+  assert.equal(code, "RUN_UNMATCHED");
+  return String(details?.ids);
 }
 
-/** Kills a command of 0.4.0 once it has paid, and repeats it with today's code. */
-async function repeatCommand(t: TestContext, command: readonly string[]) {
-  const home = await temporaryFolder(t);
-  await joinMarket(market, home);
-  for (const [name, text] of Object.entries({ ...FILES, passphrase: PASSPHRASE, "tasks.csv": "name\nAda\n" }))
-    writeFileSync(join(home, name), text, { mode: 0o600 });
+it("a stored job and batch each stop one call, and are continued by the id that it names", async (t) => {
+  const unpacked = await temporaryFolder(t);
+  unpackReleasedData("9c138307", unpacked, "interrupted");
+  const folder = join(unpacked, "interrupted");
+  const { nowMs, genesis, jobs, batch, jobIds, ...calls } = JSON.parse(
+    readFileSync(join(folder, "calls.json"), "utf8"),
+  );
 
-  const flags = ["--home", home, "--passphrase-file", "passphrase", "--yes", "--price", "1", "--spares", "0"];
-  const run = async (entry: string, killsAt?: RegExp) => {
-    const args = [entry, "job", ...command, ...flags, "--data", "part 1.txt", "part 2.txt"];
-    const child = spawn(process.execPath, args, { cwd: home, signal: t.signal });
-    const output = { stdout: "", stderr: "" };
-    for (const stream of ["stdout", "stderr"] as const)
-      child[stream].on("data", (chunk) => {
-        output[stream] += chunk;
-        if (killsAt?.test(output.stderr)) child.kill("SIGKILL");
-      });
+  // Runs and messages expire, so the clock goes on from when they were stored.
+  const startedAt = performance.now();
+  t.mock.method(Date, "now", () => nowMs + Math.round(performance.now() - startedAt));
 
-    assert.deepEqual(await once(child, "close"), killsAt ? [null, "SIGKILL"] : [0, null], output.stderr);
-    return output;
-  };
+  const anvil = await startAnvil("--timestamp", String(genesis), "--load-state", join(folder, "chain.json"));
+  t.after(() => anvil.stop());
+  const chain = connectChain(anvil.url, calls.network.market, calls.network.token);
+  const relay = await startRelay({
+    host: "127.0.0.1",
+    port: 0,
+    dataDir: join(folder, "relay"),
+    markets: [chain.domain],
+  });
+  t.after(() => relay.close());
 
-  const earlier = await countPaid();
-  await run(join(checkOutRelease("0.4.0"), "packages/cli/src/main.ts"), /contract holds/);
-  const { stdout, stderr } = await run(join(root, "scripts/quorate.ts"));
+  const network = { ...calls.network, rpc: [anvil.url], relays: [relay.url] };
+  const open = () => connect({ network, home: join(folder, "home"), wallet: chain.account(1), onWarning() {} });
+  const quorate = await open();
+  const options = { confirm: () => assert.fail("It asks to pay again."), signal: t.signal };
 
-  assert.equal(await countPaid(), earlier + 1);
-  assert.match(stderr, /read differently/);
-  return { stdout, home };
-}
+  // Another file stands for whatever a loader does differently.
+  const reload = <Call extends { files: object }>(call: Call) => ({ ...call, files: { ...call.files, "a.txt": "" } });
 
-it("job run finishes the job that 0.4.0 paid for, with a warning", async (t) => {
-  assert.equal((await repeatCommand(t, ["run", "join.js"])).stdout, "first\n");
+  const jobId = await getNamedId(quorate.runJob(reload(jobs[0]), options));
+  const batchId = await getNamedId((await open()).runBatch(reload(batch), options));
+
+  const job = await quorate.runJob({ ...reload(jobs[0]), id: jobId }, options);
+  assert.deepEqual([job.jobId, job.text, job.dishonest], [jobIds[0], "42\n", []]);
+  assert.match(job.warnings.join(), /read differently/);
+
+  const fewer = { ...reload(batch), id: batchId, tasks: batch.tasks.slice(1) };
+  await assert.rejects(quorate.runBatch(fewer, options), { code: "BATCH_CHANGED" });
+
+  // From then on, the batch has its call's hash.
+  for (const id of [batchId, undefined]) {
+    const { results } = await quorate.runBatch({ ...reload(batch), id }, options);
+    assert.deepEqual(
+      results.map((result) => result?.text),
+      ["4\n", "9\n", "16\n"],
+    );
+  }
+
+  await assert.rejects(quorate.runJob(reload(jobs[1]), options), { code: "RUN_ID_REUSED", message: /saved:job-id-/ });
+  assert.equal((await quorate.resumeRun(jobs[1].id, options)).text, "56\n");
 });
 
-it("job map finishes the batch that 0.4.0 paid for, with a warning", async (t) => {
-  const { home } = await repeatCommand(t, ["map", "join.js", "--each", "tasks.csv", "--out", "results"]);
-  assert.match(readFileSync(join(home, "results/results.csv"), "utf8"), /first(?!\+)/);
-});
+describe("on a live market", () => {
+  let market: RelayMarket;
+  before(async () => {
+    market = await startRelayMarket();
+  });
+  after(() => market.stop());
 
-it("runBatch returns what 0.4.0 paid for with a warning, and the corrected result under a new id", async (t) => {
-  const options = { network: market.network, wallet: market.chain.account(1), home: await temporaryFolder(t) };
-  const runBatch = async ({ connect }: typeof today, id?: string) => {
-    const quorate = await connect({ ...options, onWarning() {} });
-    const { results, warnings } = await quorate.runBatch({
-      program: "join.js",
-      files: FILES,
-      tasks: [{}],
-      maxPrice: "1",
-      id,
-    });
-    return { text: results[0]?.text, warns: /read differently/.test(warnings.join()), paid: await countPaid() };
-  };
+  async function countPaid(): Promise<number> {
+    const { public: client, domain } = market.chain;
+    const opened = { address: domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
+    return (await client.getContractEvents(opened)).length;
+  }
 
-  const { paid } = await runBatch(await importReleased("0.4.0", "packages/sdk/src/node.ts"));
-  assert.deepEqual(await runBatch(today), { text: "first\n", warns: true, paid });
-  assert.deepEqual(await runBatch(today, "again"), { text: "first+second\n", warns: false, paid: paid + 1 });
-});
+  /** Leaves a folder's runs and batches as formats without call hashes have them. */
+  function removeCallHashes(home: string): void {
+    for (const file of globSync("**/{call,known}-*.json", { cwd: home })) rmSync(join(home, file));
+    for (const file of globSync("**/{job-*,batch-*,map}.json", { cwd: home })) {
+      const { callHash: _callHash, call: _call, ...saved } = JSON.parse(readFileSync(join(home, file), "utf8"));
+      writeFileSync(join(home, file), JSON.stringify(saved));
+    }
+  }
 
-it("the low-level runJob returns what 0.4.0 paid for, and doesn't hold today's local result against it", async (t) => {
-  const options = { network: market.network, wallet: market.chain.account(1), home: await temporaryFolder(t) };
-  const source = { program: "join.js", files: FILES };
-  const released = await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts");
-  const quorate = await released.connect({ ...options, onWarning() {} });
+  async function setUpSdk(t: TestContext) {
+    const home = await temporaryFolder(t);
+    const open = () => connect({ network: market.network, wallet: market.chain.account(1), home, onWarning() {} });
+    return { home, open, quorate: await open() };
+  }
 
-  const stop = new AbortController();
-  const onEvent = ({ type }: jobs.RunEvent) => void (type === "opened" && stop.abort());
-  const paying = quorate.runJob({ ...source, maxPrice: "1", spares: 0 }, { signal: stop.signal, onEvent });
-  await assert.rejects(paying, { name: "AbortError" });
-  const paid = await countPaid();
+  it("a job stops a draw before its list is locked, and nothing after a restart", async (t) => {
+    const { home, open, quorate } = await setUpSdk(t);
+    const script = { program: "a.js", files: { "a.js": "print(1)" }, maxPrice: "1", spares: 0 };
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent) => void (type === "opened" && stop.abort());
+    await assert.rejects(quorate.runJob(script, { signal: stop.signal, onEvent }), { name: "AbortError" });
+    removeCallHashes(home);
 
-  const pkg = await today.loadProgram(source);
-  const terms = { token: market.chain.token, priceCeiling: 10n ** 6n, spares: 0 };
-  const { client } = await today.connect(options);
-  const parameters = { package: pkg, options: terms, localRun: await runPackage(pkg) };
-  const output = await jobs.runJob(client, parameters, { onEvent: ({ type }) => assert.notEqual(type, "localRun") });
+    const draw = { name: "Raffle", seedFrom: "block", confirm: () => assert.fail("It asks to lock.") } as const;
+    await getNamedId(quorate.runJob({ ...script, program: "draw", files: { "a.csv": "name\nAda\nBen\n" }, draw }));
 
-  assert.deepEqual([output.text, output.dishonest, await countPaid()], ["first\n", [], paid]);
-  assert.match(output.warnings?.join() ?? "", /read differently/);
-});
+    const pkg = await loadProgram({ program: "a.js", files: { "a.js": "print(2)" } });
+    const options = { token: market.chain.token, priceCeiling: 10n ** 6n, spares: 0 };
+    assert.equal((await runJob((await open()).client, { package: pkg, options })).text, "2\n");
 
-it("a request that 0.4.0 left unpaid is replaced by its call, and not paid for by its id", async (t) => {
-  const home = await temporaryFolder(t);
-  const options = { network: market.network, wallet: market.chain.account(1), home, onWarning() {} };
-  const request = { id: "parts", program: "join.js", files: FILES, maxPrice: "1", spares: 0 };
-  const released = await (await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts")).connect(options);
-  await assert.rejects(released.runJob(request, { confirm: () => false }), { code: "RUN_DECLINED" });
+    await assert.rejects(quorate.runJob({ ...script, id: `saved:job-id-${"0".repeat(32)}` }), { code: "RUN_UNKNOWN" });
+  });
 
-  const quorate = await today.connect(options);
-  await assert.rejects(quorate.resumeRun("parts"), { code: "REQUEST_EXPIRED", message: /earlier release/ });
-  assert.equal((await quorate.runJob(request)).text, "first+second\n");
-});
+  it("a batch stays on its Python, although its script's header now chooses another", async (t) => {
+    const { home, quorate } = await setUpSdk(t);
+    const script = '# /// script\n# requires-python = ">=3.13"\n# ///\nimport sys\nprint(sys.version_info.minor)';
+    const batch = { id: "minor", program: "a.py", files: { "a.py": script }, maxPrice: "1", spares: 0, tasks: [{}] };
 
-it("a job and a batch that 0.4.0 began stay on its Python, although their script's header chooses another", async (t) => {
-  const home = await temporaryFolder(t);
-  const options = { network: market.network, wallet: market.chain.account(1), home, onWarning() {} };
-  const script = '# /// script\n# requires-python = ">=3.13"\n# ///\nimport sys\nprint(sys.version_info.minor)';
-  const job = { id: "minor", program: "a.py", files: { "a.py": script }, maxPrice: "1", spares: 0 };
-  const batch = { ...job, tasks: [{}] };
+    const stop = new AbortController();
+    const stopAtOnce = { signal: stop.signal, onProgress: () => stop.abort() };
+    await assert.rejects(quorate.runBatch({ ...batch, runtime: "python-3.11" }, stopAtOnce), { name: "AbortError" });
+    removeCallHashes(home);
 
-  const released = await (await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts")).connect(options);
-  const { jobId } = await released.runJob(job);
-  const stop = new AbortController();
-  const stopAtOnce = { signal: stop.signal, onProgress: () => stop.abort() };
-  await assert.rejects(released.runBatch(batch, stopAtOnce), { name: "AbortError" });
+    const { code, message } = await quorate.runBatch(batch).then(
+      () => assert.fail(),
+      (error) => error,
+    );
+    assert.equal(code, "BATCH_CHANGED");
+    for (const id of [/saved:[\w-]+/.exec(message)?.[0] ?? assert.fail(message), batch.id])
+      assert.equal((await quorate.runBatch({ ...batch, id })).results[0]?.text, "11\n");
+  });
 
-  const quorate = await today.connect(options);
-  assert.partialDeepStrictEqual(await quorate.runJob(job), { jobId, text: "11\n" });
-  assert.equal((await quorate.runBatch(batch)).results[0]?.text, "11\n");
-  assert.equal((await quorate.runJob({ ...job, id: "again" })).text, "13\n");
+  /** Kills a command once it has paid, and changes its package. */
+  async function interrupt(t: TestContext, command: readonly string[]) {
+    const home = await temporaryFolder(t);
+    await joinMarket(market, home);
+    const write = (name: string, text: string) => writeFileSync(join(home, name), text, { mode: 0o600 });
+    write("passphrase", PASSPHRASE);
+    write("tasks.csv", "name\nAda\n");
+    write("a.js", 'print("first")');
+
+    const run = async (words: readonly string[], killsAt?: RegExp) => {
+      const args = [
+        join(root, "scripts/quorate.ts"),
+        "job",
+        ...words,
+        "--home",
+        home,
+        "--passphrase-file",
+        "passphrase",
+      ];
+      const child = spawn(process.execPath, args, { cwd: home, signal: t.signal });
+      const output = { stdout: "", stderr: "" };
+      for (const stream of ["stdout", "stderr"] as const)
+        child[stream].on("data", (chunk) => {
+          output[stream] += chunk;
+          if (killsAt?.test(output.stderr)) child.kill("SIGKILL");
+        });
+      const [status] = await once(child, "close");
+      return { status, ...output };
+    };
+    const repeat = (killsAt?: RegExp) => run([...command, "--yes", "--price", "1", "--spares", "0"], killsAt);
+
+    const { status, stderr } = await repeat(/contract holds/);
+    assert.equal(status, null, stderr);
+    removeCallHashes(home);
+    write("a.js", 'print("second")');
+    return { home, run, repeat, paid: await countPaid() };
+  }
+
+  it("job run names the job, which job resume finishes", async (t) => {
+    const { run, repeat, paid } = await interrupt(t, ["run", "a.js"]);
+    const { stderr } = await repeat();
+    const jobId = /job resume (0x\w{64})/.exec(stderr)?.[1] ?? assert.fail(stderr);
+
+    assert.deepEqual([(await run(["resume", jobId])).stdout, await countPaid()], ["first\n", paid]);
+  });
+
+  it("job run stops once for a job that only has a note", async (t) => {
+    const { home, repeat, paid } = await interrupt(t, ["run", "a.js"]);
+    const [file = assert.fail()] = globSync("**/job-*.json", { cwd: home });
+    const { jobId } = JSON.parse(readFileSync(join(home, file), "utf8")).parts[0][0];
+    rmSync(join(home, file));
+    mkdirSync(join(home, "runs"), { recursive: true });
+    writeFileSync(join(home, "runs", `${"0".repeat(32)}.json`), JSON.stringify({ jobId, at: Date.now() }));
+
+    assert.match((await repeat()).stderr, new RegExp(`job resume ${jobId}`));
+    assert.equal(await countPaid(), paid);
+    assert.deepEqual([(await repeat()).stdout, await countPaid()], ["second\n", paid + 1]);
+  });
+
+  it("job map names its folder's batch, which --resume finishes", async (t) => {
+    const { home, run, repeat, paid } = await interrupt(t, ["map", "a.js", "--each", "tasks.csv", "--out", "results"]);
+    assert.match((await repeat()).stderr, /saved without a hash.*job map --resume/s);
+
+    for (const finish of [() => run(["map", "--resume"]), () => repeat()]) {
+      const { status, stderr } = await finish();
+      assert.deepEqual([status, await countPaid()], [0, paid], stderr);
+      assert.match(readFileSync(join(home, "results/results.csv"), "utf8"), /first/);
+    }
+  });
 });

@@ -234,8 +234,8 @@ export function createContext(
     } catch (error) {
       const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
       if (options.passphraseFile === undefined || !isText) throw error;
-      const { unlockLegacyKey } = await import("../legacy/unlock-key.ts");
-      const opened = await unlockLegacyKey(file, options.passphraseFile).catch(() => Promise.reject(error));
+      const { unlockWithRawPassphrase } = await import("../account/raw-passphrase.ts");
+      const opened = await unlockWithRawPassphrase(file, options.passphraseFile).catch(() => Promise.reject(error));
       passphrases.set(name, Promise.resolve(opened.passphrase));
       return opened.account;
     }

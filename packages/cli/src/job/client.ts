@@ -11,12 +11,12 @@ import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
 import { waitBeforeEnd } from "../framework/before-end.ts";
 import type { Context } from "../framework/context.ts";
-import { encryptLegacyJobs } from "../legacy/encrypt-jobs.ts";
 import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
 import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
+import { encryptPlaintextJobs } from "./store/encrypt-plaintext-jobs.ts";
 import { jobStore, openSdkJobStore, requireKeyName } from "./store/job-stores.ts";
 import { findSdkFolder, hasSavedJob, readSavedJob } from "./store/saved-jobs.ts";
 
@@ -67,7 +67,7 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   const watched = watches && (await readSavedJob(home, watches));
 
   const stores = await openStores(context, options);
-  if (signs) await encryptLegacyJobs(context);
+  if (signs) await encryptPlaintextJobs(context);
   // A job that the same key requested on another machine opens here too, if its keys can be derived again.
   const canDerive = await shouldDeriveSecrets(context, options);
 
@@ -91,7 +91,7 @@ export async function connectForJobs(
 ): ReturnType<typeof openCommandConnection> {
   const clients = await context.signingClients();
   requireRelays(context);
-  await encryptLegacyJobs(context);
+  await encryptPlaintextJobs(context);
 
   waitBeforeEnd(context.signal, waitForEvidence);
   const jobs = { ...getRunners(context), trackRecords: openTrackRecords(context, clients.jobs), ...(via && { via }) };

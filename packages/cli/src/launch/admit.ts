@@ -16,7 +16,6 @@ import { syncDirectory, syncEntries } from "../directory/sync.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress } from "../input/units.ts";
 import { confirm } from "../job/request/panel.ts";
-import { signRoster } from "../legacy/sign-roster.ts";
 import { describeFounders, parseFounders } from "../network/founders.ts";
 import { canAsk } from "../network/plan.ts";
 import { requireLauncher } from "./adopt.ts";
@@ -24,6 +23,7 @@ import { castVote, requireVoter, type Tally } from "./ballot.ts";
 import { type Base, readBase } from "./base.ts";
 import { describeVoterChanges } from "./describe-voters.ts";
 import { fundMembers } from "./fund-members.ts";
+import { signRoster } from "./sign-roster.ts";
 import { hasTestMoney } from "./test-money.ts";
 
 export type AdmitOptions = { readonly remove?: readonly string[]; readonly yes?: boolean };

@@ -14,12 +14,12 @@ import { listNetworkTokens } from "../chain/token.ts";
 import { findDirectory, writeDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { confirm, requireYes } from "../job/request/panel.ts";
-import { signRoster } from "../legacy/sign-roster.ts";
 import type { Ceremony } from "../network/ceremony.ts";
 import { DIRECTORY_CODE, listMarket, NO_DIRECTORY } from "./adopt.ts";
 import { castVote, publishAmendment } from "./ballot.ts";
 import { readBase } from "./base.ts";
 import { describeChanges } from "./describe-roster.ts";
+import { signRoster } from "./sign-roster.ts";
 
 /** How many of an account's transactions a lagging endpoint may have missed. */
 const NONCE_MARGIN = 100;

@@ -1,5 +1,6 @@
 // Turns a connection's requests into what the preparation takes.
 import { FatalError } from "@quorate/core";
+import { findLockedVersion, isListLocked } from "../draws/find-locked.ts";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import type { JobClient } from "../jobs/client.ts";
@@ -8,7 +9,6 @@ import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { getDrawer, getDrawSettings } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobCall, JobDraft } from "../jobs/prepare/types.ts";
 import { getIdentities } from "../jobs/to-draft.ts";
-import { findLockedCopy, findLockedVersion } from "../legacy/runs.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
@@ -35,9 +35,8 @@ export type Job = WithFrontEnd<JobRequest>;
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
 
-const LOCKED_EARLIER =
-  "An earlier release locked this draw, so it's finished with the list as that release read it, " +
-  "including any unused columns.";
+const LOCKED_WHOLE =
+  "This draw was locked with its whole file, so it's finished with that, including any unused columns.";
 
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
 export async function toJobDraft(
@@ -56,17 +55,17 @@ export async function toJobDraft(
   } = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
   if (purpose !== "estimate") requireDrawOption(request, current);
 
-  const loadEarlier = () => listEarlier(current);
-  const earlier = draw && current.tables && (await loadEarlier());
-  const released = draw && earlier && (await findLockedCopy(getDrawer(client, draw), current, earlier, draw));
-  if (released !== undefined) call.warn(LOCKED_EARLIER);
-  const pkg: LoadedProgram = released ?? current;
+  // The copy would be refused under that draw's name, and be drawn again without one.
+  const whole = getIdentities(current)?.wholeList;
+  const isLockedWhole = draw && whole && (await isListLocked(getDrawer(client, draw), whole, draw));
+  if (isLockedWhole) call.warn(LOCKED_WHOLE);
+  const pkg: LoadedProgram = isLockedWhole ? { ...current, ...whole } : current;
 
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
 
   const hooks = request.frontEnd ?? createWarningHooks(call.warn, pkg.tables);
-  const draft = { ...job, ...work, package: toPackage(pkg), localRun, loadEarlier, hooks };
+  const draft = { ...job, ...work, package: toPackage(pkg), localRun, hooks };
   return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
 }
 
@@ -105,15 +104,11 @@ export async function toBatchDraft(
     autoLimits,
     fallback,
     localRun,
-    loadEarlier: () => listEarlier(pkg),
+    loadOnOtherPython: getIdentities(pkg)?.loadOnOtherPython,
     warn,
     hooks: frontEnd ?? createWarningHooks(warn),
   };
   return { draft, tables: describeTables(pkg) };
-}
-
-async function listEarlier(pkg: LoadedProgram): Promise<readonly LoadedProgram[]> {
-  return (await getIdentities(pkg)?.loadEarlier()) ?? [];
 }
 
 function parseTerms(

@@ -6,7 +6,6 @@ import { hashJson } from "../jobs/engine/identity.ts";
 import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
-import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { hashSource } from "../load/hash-source.ts";
 import { loadFallback } from "../load/load-fallback.ts";
 import { loadProgram } from "../load/load-program.ts";
@@ -50,19 +49,6 @@ export async function loadWork(
   if (request.localRun === false && fallback?.warning !== undefined) warn(fallback.warning);
 
   return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), fallback, snapshot: fetched?.snapshot };
-}
-
-/** What earlier releases made of a request that doesn't load today. A front end has loaded its own already. */
-export async function loadRefused(
-  client: JobClient,
-  request: WithFrontEnd<JobRequest>,
-  signal: AbortSignal | undefined,
-): Promise<readonly LoadedProgram[]> {
-  const { frontEnd, origins, originRpc: rpc, id } = request;
-  if (frontEnd !== undefined) return [];
-
-  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal }));
-  return await loadReleasedPackages(request, { rehearse: true, origins: fetched?.origins });
 }
 
 /** Hashes a request's inputs without loading them. Saved runs depend on it. Undefined if they can't be read. */

@@ -8,12 +8,11 @@ import { finishJob } from "../jobs/finish-job.ts";
 import type { JobDraft } from "../jobs/prepare/types.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import { withJob } from "../jobs/with-job.ts";
-import type { LoadedProgram } from "../load/types.ts";
 import { type BatchResult, decodeResults } from "./batch.ts";
 import { type Call, type Job, toBatchDraft, toJobCall, toJobDraft } from "./drafts.ts";
 import type { WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, WithWarnings } from "./job-request.ts";
-import { describeTables, hashInputs, loadRefused } from "./load-work.ts";
+import { hashInputs } from "./load-work.ts";
 import { encodeNotes, hasOtherMapping, type Notes, readNotes } from "./run-notes.ts";
 
 const OTHER_MAPPING =
@@ -25,7 +24,7 @@ export async function runRequest(
   request: Job,
   options: RunOptions,
 ): Promise<RunOutput & Notes> {
-  const { client, signal, warn, warnings, reservation } = call;
+  const { client, warn, warnings, reservation } = call;
   const job = toJobCall(call.context, request, "run");
   const inputs = await hashInputs(request);
   const callHash = hashJobCall(client, inputs, { ...job, label: request.label }, request.frontEnd?.defaultTerms);
@@ -47,9 +46,8 @@ export async function runRequest(
   };
 
   const onLookup: JobDraft["onLookup"] = async (paid) => {
-    const isOwn = callHash !== undefined && paid?.run.callHash === callHash;
-    const earlier = paid?.isChanged ? paid.pkg : undefined;
-    const notes = isOwn ? await readNotes(client, paid.run) : earlier && toNotes(earlier);
+    const isOwn = paid !== undefined && (paid.isChanged || (callHash !== undefined && paid.run.callHash === callHash));
+    const notes = isOwn ? await readNotes(client, paid.run) : undefined;
 
     for (const warning of notes?.warnings ?? held ?? []) warn(warning);
     tables = notes?.tables ?? tables;
@@ -59,8 +57,7 @@ export async function runRequest(
       warn(OTHER_MAPPING);
   };
 
-  const loadEarlier = () => loadRefused(client, request, signal);
-  const unloaded = { ...job, reservation, callHash, warn, load, loadEarlier, onLookup };
+  const unloaded = { ...job, reservation, callHash, warn, load, onLookup };
   const output = await withJob(client, unloaded, { ...options, opensNow: true }, (session) =>
     finishJob(session, options, job.id),
   );
@@ -81,8 +78,4 @@ export async function runBatchRequest(
   const callHash = isUnchanged ? hashBatchCall(client, inputs, draft.tasks) : undefined;
   const batch = await runBatchDraft(client, { ...draft, reservation, callHash }, options);
   return withPlainJson({ ...decodeResults(batch), warnings, tables });
-}
-
-function toNotes(pkg: LoadedProgram): Notes {
-  return { warnings: pkg.notes ?? [], tables: describeTables(pkg) };
 }

@@ -3,11 +3,11 @@ import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain/internal";
 import { type Address, FatalError, type Hex, pause } from "@quorate/core/internal";
 import { BaseError, isAddressEqual, keccak256, type PublicClient } from "viem";
 import type { Network } from "../client/network.ts";
-import { jobOrdersV1Build } from "../legacy/markets.ts";
 import { deploysBuild, matchesBuild } from "./build.ts";
 import { isCreator } from "./deployment.ts";
 import { createDeploymentFinder } from "./find-deployment.ts";
 import { jobMarketBuild, jobOrdersBuild, poseidonBuild, queryMarketBuild } from "./generated/builds.ts";
+import { jobOrdersV1Build } from "./job-orders-v1.ts";
 
 /** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
 export const MARKET_WINDOWS = [300, 604_800] as const;

@@ -74,7 +74,7 @@ export function isPython({ manifest: { program, shared } }: Pick<Package, "manif
 }
 
 /** The file of a package's Python, unless that's the default one. */
-function getNewerInterpreter(pkg: Pick<Package, "manifest">): string | undefined {
+export function getNewerInterpreter(pkg: Pick<Package, "manifest">): string | undefined {
   const { program } = pkg.manifest;
   return isPython(pkg) && !DEFAULT_INTERPRETERS.includes(program) ? program : undefined;
 }

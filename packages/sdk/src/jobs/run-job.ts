@@ -28,8 +28,8 @@ const lastStarted = new WeakMap<RunStore, { readonly jobId: Hex; readonly result
  * pays for no job twice.
  *
  * @throws Before any payment: `PREVIEW_FAILED`, `RESULT_EMPTY`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `FUNDS_MISSING`,
- *   `DRAW_REFUSED`, `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`,
- *   `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call again.
+ *   `DRAW_REFUSED`, `TOO_FEW_OFFERS`, `RUN_DECLINED`, `RUN_UNMATCHED`. Without a result: `JOB_FAILED`,
+ *   `JOB_INCONCLUSIVE`, `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call again.
  */
 export async function runJob(
   client: JobClient,

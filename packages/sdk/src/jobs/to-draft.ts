@@ -17,8 +17,10 @@ export type ProgramIdentities = {
   readonly inputsHash: string | undefined;
   /** The same, with the loader's options. */
   readonly loadHash: string | undefined;
-  /** What earlier releases made of the same source. */
-  readonly loadEarlier: () => Promise<readonly Package[]>;
+  /** The script on the Python that it doesn't start on now, for a batch that began there. */
+  readonly loadOnOtherPython: () => Promise<Package | undefined>;
+  /** A draw with the unused columns of its list, which may have been locked with them. */
+  readonly wholeList: Package | undefined;
   readonly isUnmodified: (pkg: Package) => boolean;
 };
 
@@ -50,14 +52,13 @@ export function getIdentities(
 
 export function toDraft(client: JobClient, parameters: RunParameters): PackagedDraft {
   const { package: pkg, ...job } = pickOptions(parameters, RUN_PARAMETERS);
-  const { loadHash, loadEarlier } = getIdentities(pkg, job.autoLimits) ?? {};
+  const { loadHash } = getIdentities(pkg, job.autoLimits) ?? {};
 
   return {
     ...job,
     package: { ...pkg, ...toPackage(pkg) },
     fallback: getCarriedFallback(pkg),
     callHash: hashJobCall(client, loadHash, job),
-    loadEarlier,
     getNotes: () => loadHash && NOTES_NOT_SAVED,
   };
 }
@@ -71,6 +72,6 @@ export function toDraftBatch(client: JobClient, parameters: BatchParameters): Ba
     ...pickOptions(parameters, BATCH_PARAMETERS),
     fallback: getCarriedFallback(pkg),
     callHash: hashBatchCall(client, identities?.loadHash, tasks),
-    loadEarlier: identities?.loadEarlier,
+    loadOnOtherPython: identities?.loadOnOtherPython,
   };
 }

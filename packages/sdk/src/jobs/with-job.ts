@@ -1,5 +1,5 @@
 // Takes a job from its call to a session of the engine: on its paid run if it has one, and otherwise on a new one.
-import { FatalError, type Package, RetryableError } from "@quorate/core";
+import { FatalError, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { toPackage } from "../internal/encode-files.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
@@ -8,11 +8,13 @@ import { assertNotCanceled } from "../requester/storage/update-record.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { type Claim, claimJobRun, claimNewRun, type FoundRun, idReused, requireLock } from "./engine/claim.ts";
+import { isSavedId } from "./engine/identity.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
-import { loadState, toRun } from "./engine/saved-state.ts";
+import { loadState } from "./engine/saved-state.ts";
 import { getFirstJob, type RunState } from "./engine/state.ts";
 import { getInterpreterToSave, getMovedPackage } from "./fallback.ts";
 import { identifyDraft, identifyMoved } from "./find/find-job.ts";
+import { savedIdUnknown, stopForUnhashedRuns } from "./find/unhashed-runs.ts";
 import { isSameLimits } from "./fit-limits.ts";
 import { adoptJob, createJobSession, type JobSession } from "./job-session.ts";
 import { withLockedSeed, withSeed } from "./prepare/draw.ts";
@@ -20,9 +22,9 @@ import { type Preparation, prepareRun } from "./prepare/prepare-run.ts";
 import { sizeJob } from "./prepare/size-job.ts";
 import type { JobCall, JobDraft, PackagedDraft, SizedWork } from "./prepare/types.ts";
 import { resolveRunTerms } from "./pricing/prices.ts";
-import { repeatSession, resumeSession } from "./resume-session.ts";
+import { repeatSession } from "./resume-session.ts";
 import { getRuntime } from "./runtime.ts";
-import { indexCall } from "./storage/run-index.ts";
+import { indexCall, markKnown } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
@@ -47,8 +49,7 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
 
   const loaded = await tryLoad(client, job, signal);
   const known = loaded.given ?? job;
-  const loadEarlier = known.loadEarlier && (() => seedEarlier(client, known, signal));
-  const found = await claimJobRun(client, { ...known, package: loaded.draft?.package, loadEarlier }, signal);
+  const found = await claimJobRun(client, { ...known, package: loaded.draft?.package }, signal);
 
   let unlock = found?.unlock;
   try {
@@ -57,6 +58,8 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
 
     if (loaded.given === undefined) throw loaded.error;
     await job.reservation?.requireActive();
+    if (isSavedId(job.id)) throw savedIdUnknown();
+    if (job.id === undefined) await stopForUnhashedRuns(client, "job", signal);
 
     const { draft } = loaded;
     if (draft === undefined) {
@@ -65,21 +68,12 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
 
       // A lagging endpoint may have missed this draw's lock, so its run is looked up again with the seed.
       const seeded = await withSeed(client, loaded.given, options);
-      const again = { ...seeded, onLookup: undefined, load: async () => ({ ...seeded, loadEarlier: undefined }) };
+      const again = { ...seeded, onLookup: undefined, load: async () => seeded };
       return await withJob(client, again, options, use);
     }
 
-    const jobId = await draft.hooks?.findEarlierJob?.(draft.package);
-    if (jobId !== undefined) {
-      const run = toRun(adoptJob(await requireRecord(getRequesterContext(client), jobId)));
-      call.onEvent?.({ type: "resumed", jobId, run });
-      return await withRunOfJob(client, jobId, async (state) =>
-        use(await resumeSession(client, state, {}, { ...call, verify: draft.localRun !== false })),
-      );
-    }
-
     const claimed =
-      found === undefined ? await claimNewRun(client, draft) : { key: found.run.key, saved: found.run, unlock };
+      found === undefined ? await claimNewRun(client, draft, signal) : { key: found.run.key, saved: found.run, unlock };
     unlock = claimed.unlock;
     return await withNewRun(client, { ...claimed, draft }, options, use);
   } finally {
@@ -116,24 +110,14 @@ async function prepare(client: JobClient, draft: JobDraft): Promise<PreparedDraf
   return { ...draft, package: prepared.package, prepared };
 }
 
-/** What earlier releases loaded, with a draw's seed. The user only hears of the seed of today's package. */
-async function seedEarlier(client: JobClient, job: JobCall, signal: AbortSignal | undefined): Promise<Package[]> {
-  const quiet = { ...job, hooks: undefined, draw: job.draw && { ...job.draw, onProgress: undefined } };
-
-  const packages: Package[] = [];
-  for (const pkg of (await job.loadEarlier?.()) ?? []) {
-    const seeded = await withLockedSeed(client, { ...quiet, package: pkg }, signal);
-    if (seeded !== undefined) packages.push({ ...pkg, ...toPackage(seeded.package) });
-  }
-  return packages;
-}
-
 async function continuePaid(
   client: JobClient,
   { run, pkg, isChanged, isPreviousVersion }: FoundRun,
   { job, draft, error }: Loaded & { readonly job: JobCall },
   call: RunOptions,
 ): Promise<JobSession> {
+  if (run.callHash === undefined && job.id === undefined) await markKnown(client.runStore, run.key);
+
   if (draft !== undefined && !isChanged && !isPreviousVersion) {
     const isOwn = run.callHash !== undefined && run.callHash === draft.callHash;
     if (!isOwn) requireSameInterpreter(run, draft);
@@ -144,10 +128,9 @@ async function continuePaid(
   const isRefused = error instanceof FatalError && !error.code.startsWith("ORIGIN_");
   if (error === undefined || isRefused) job.warn?.(describeChange(run, job));
 
-  // A result that the caller passed is from today's package. Releases also reused the keys of a previous version.
+  // A result that the caller passed is from this call's package, so the run's own comes from the relays.
   const later = { ...job, localRun: job.localRun !== false };
-  const own = pkg === undefined || isPreviousVersion ? undefined : toPackage(pkg);
-  return await repeatSession(client, run, { draft: later, pkg: own }, call);
+  return await repeatSession(client, run, { draft: later, pkg: undefined }, call);
 }
 
 /** Prepares a run under a key that the call has locked. It replaces the unpaid request that is `saved` there. */
@@ -176,7 +159,7 @@ async function withNewRun<T>(
   const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
   const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
   const movedPackage = getMovedPackage(pkg, plan.pkg);
-  const moved = movedPackage && { ...draft, package: movedPackage, callHash: undefined, loadEarlier: undefined };
+  const moved = movedPackage && { ...draft, package: movedPackage, callHash: undefined };
 
   // A call that chose this interpreter may have paid already.
   const other = moved && id === undefined ? await claimJobRun(client, moved, signal) : undefined;

@@ -1,8 +1,8 @@
-import type { EarlierPackage } from "../jobs/find/match-runs.ts";
+import type { Package } from "@quorate/core";
+import { getNewerInterpreter } from "../jobs/fallback.ts";
 import { carryIdentities } from "../jobs/to-draft.ts";
-import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles } from "./hash-source.ts";
-import { loadProgramAs } from "./load-source.ts";
+import { makeProgram } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
@@ -14,15 +14,15 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  * runs a `project`: `runJob` and `runBatch` check in their local run that it gets the files it looks for.
  *
  * Pass the program on as it is, or as a shallow copy. `runJob` and `runBatch` then find its run by its source, even
- * if another release made another package of that.
+ * if an update changes the package.
  *
  * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`,
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
   const hashBefore = source.project ? undefined : await hashSource(source, options);
-  const { prompts, answers, answered } = recordAnswers(options);
-  const { superseded, fileHashes, ...pkg } = await loadProgramAs(source, { ...options, ...prompts });
+  const { prompts, answers } = recordAnswers(options);
+  const { superseded, wholeList, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
 
   // A file can change at any time, and mustn't get the run of its other content. A project's are read only once.
   const sourceHash = fileHashes === undefined ? hashBefore : hashWithFiles(source, fileHashes);
@@ -33,17 +33,21 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
   const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
   const loadHash = inputsHash && (await hashLoad(inputsHash, source, options));
 
-  const loadEarlier = async (): Promise<readonly EarlierPackage[]> => {
-    const released = await loadReleasedPackages(source, options, answers.length > 0 ? answered : undefined);
-    const isValid = inputsHash !== undefined && (await isSameSource());
-    return [...(superseded === undefined ? [] : [{ ...superseded, isSuperseded: true }]), ...(isValid ? released : [])];
+  const loadOnOtherPython = async (): Promise<Package | undefined> => {
+    const isChosenByHeader =
+      !source.project && !/\d/.test(source.runtime ?? "") && getNewerInterpreter(pkg) !== undefined;
+    if (superseded !== undefined || !isChosenByHeader) return superseded;
+
+    const other = await makeProgram({ ...source, runtime: "python-3.11" }, { ...options, preview: false });
+    return (await isSameSource()) ? other : undefined;
   };
 
   const packageHash = hashPackage(pkg);
   carryIdentities(pkg, {
     inputsHash,
     loadHash,
-    loadEarlier,
+    loadOnOtherPython,
+    wholeList,
     isUnmodified: (other) => hashPackage(other) === packageHash,
   });
   return pkg;

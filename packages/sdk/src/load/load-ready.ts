@@ -13,13 +13,13 @@ import { packageFiles, renameFiles } from "../legacy/loader/index.ts";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
-import { withPreparedTables } from "./ready-tables.ts";
+import { type LoadedReady, withPreparedTables } from "./ready-tables.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
-import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
+import type { LoadContext, ProgramSource } from "./types.ts";
 
 /** Makes the package of a ready program, with its settings and its table checked. */
-export async function loadReady(ready: Program, source: ProgramSource, context: LoadContext): Promise<LoadedProgram> {
-  const { rehearse, spelling, released, origins = [] } = context;
+export async function loadReady(ready: Program, source: ProgramSource, context: LoadContext): Promise<LoadedReady> {
+  const { rehearse, spelling, origins = [] } = context;
   if (source.args !== undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
@@ -70,7 +70,7 @@ export async function loadReady(ready: Program, source: ProgramSource, context: 
   const named = new Map([...spacedNames].filter(([, spaced]) => extras.includes(spaced)));
 
   const pkg = await withPreparedTables(
-    renameFiles(packed, released?.keepSpaces(packed, spacedNames) ?? named),
+    renameFiles(packed, named),
     ready,
     { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
     context,

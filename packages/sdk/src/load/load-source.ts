@@ -9,15 +9,13 @@ import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./t
 
 type Loaded = LoadedProgram & {
   readonly superseded?: Package | undefined;
+  readonly wholeList?: LoadedProgram | undefined;
   /** Of a project: each file that its package was made of. */
   readonly fileHashes?: readonly (readonly string[])[];
 };
 
-/** Makes the package of a source, as this release or an earlier one does it. */
-export async function loadProgramAs(
-  source: ProgramSource,
-  options: LoadOptions & Pick<LoadContext, "released">,
-): Promise<Loaded> {
+/** Makes the package of a source, with what its loader found out on the way. */
+export async function makeProgram(source: ProgramSource, options: LoadOptions): Promise<Loaded> {
   const { origins = [], spelling = SOURCE_SPELLING } = options;
   // A project's parsers take longer to load than a short script takes to run.
   const load = source.project ? (await import("./project/load-project.ts")).loadProject : loadSource;

@@ -21,7 +21,7 @@ import { TEXT, WORKBOOK } from "./warnings.ts";
 export async function withConvertedCopies(
   pkg: LoadedProgram,
   reading: Answers,
-  { ask, spelling, released }: Pick<LoadContext, "ask" | "spelling" | "released">,
+  { ask, spelling }: Pick<LoadContext, "ask" | "spelling">,
 ): Promise<LoadedProgram> {
   const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
 
@@ -37,7 +37,7 @@ export async function withConvertedCopies(
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
 
-      const expected = { columns: [], canAsk: ask !== undefined, hasStarredTotals: released && true };
+      const expected = { columns: [], canAsk: ask !== undefined };
       const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
       const { columns, rows, report } = await resolveAmbiguities(settling, async (answers) => {
         const { table, report } = selectColumns(await readCells(bytes, { ...answers, name, expected }), {

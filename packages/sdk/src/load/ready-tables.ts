@@ -38,6 +38,11 @@ const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
     ? new FatalError("USAGE_PROGRAM", message, options)
     : new FatalError("USAGE_FILE", message, options);
 
+export type LoadedReady = LoadedProgram & {
+  /** A draw's dry run with the list's file as it is, if only unused columns keep that from being sent. */
+  readonly wholeList?: LoadedProgram | undefined;
+};
+
 /**
  * Converts a ready program's tables to the format that it reads.
  *
@@ -53,7 +58,7 @@ export async function withPreparedTables(
     readonly fixed?: readonly string[];
   },
   context: LoadContext,
-): Promise<LoadedProgram> {
+): Promise<LoadedReady> {
   const { ask, spelling } = context;
   requireSizes({ manifest, files }, program);
 
@@ -69,6 +74,7 @@ export async function withPreparedTables(
   const notes = hasNote && isForRules ? [...listRulesWarnings(typed, takesCandidates(program))] : [];
   const tables: FileReport[] = [];
   const read: PreparedFile[] = [];
+  let whole: PreparedFile | undefined;
   let added: Readonly<Record<string, string>> = {};
   for (const [name, bytes] of files) {
     const isTable = name !== manifest.program && program.columns.length > 0 && !fixed.includes(name);
@@ -93,7 +99,7 @@ export async function withPreparedTables(
         `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
     const asking = { file, answers: isExtra ? { settings } : typed, ask, spelling, refuse, advice };
-    const { warnings, ...result } = await readForProgram(bytes, program, asking, context);
+    const { warnings, uncut, ...result } = await readForProgram(bytes, program, asking, context);
 
     const { input, options } = result;
     const { isCopy, report } = input;
@@ -102,6 +108,7 @@ export async function withPreparedTables(
     prepared.set(own, input.bytes);
     const preparedFile = { file: own, original: bytes, ...result };
     read.push(preparedFile);
+    if (uncut !== undefined) whole = { ...preparedFile, input: uncut };
 
     const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
     const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
@@ -123,7 +130,15 @@ export async function withPreparedTables(
     ...(tables.length === 0 ? {} : { tables }),
   };
   const isRecorded = hasNote && (read.length > 0 || isForRules);
-  return isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
+  const loaded = isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
+  if (whole === undefined || read.length > 1 || settings.from !== PLACEHOLDERS.source) return loaded;
+
+  const wholeList = {
+    manifest: pkg.manifest,
+    files: new Map(prepared).set(whole.file, whole.input.bytes),
+    tables: tables.map((report) => ({ ...report, isCopy: false })),
+  };
+  return { ...loaded, wholeList: withDataNote(wholeList, hasNote ? encodeTableRecord(typed, [whole]) : undefined) };
 }
 
 /** Settles a file's format, then its mapping, and then the numbers and dates in the columns that count. */
@@ -131,8 +146,13 @@ async function readForProgram(
   bytes: Uint8Array,
   program: Program,
   asking: AmbiguityOptions & { readonly answers: PrepareOptions },
-  { confirmMapping: confirm, released }: LoadContext,
-): Promise<Omit<PreparedFile, "file" | "original"> & { readonly warnings: readonly string[] }> {
+  { confirmMapping: confirm }: LoadContext,
+): Promise<
+  Omit<PreparedFile, "file" | "original"> & {
+    readonly warnings: readonly string[];
+    readonly uncut?: PreparedFile["input"] | undefined;
+  }
+> {
   const {
     file: name,
     answers: { settings },
@@ -141,22 +161,20 @@ async function readForProgram(
 
   const saved = asking.answers.encoding === undefined ? mapping?.encoding : undefined;
   // That check weighs a file's words, and voters write those of a count.
-  const isChecked = saved !== undefined && !released && !takesCandidates(program);
+  const isChecked = saved !== undefined && !takesCandidates(program);
   const { applies = true, likelier } = isChecked ? await checkSavedEncoding(bytes, saved) : {};
   const expected = {
     ...expectTable(program, settings),
     canAsk: asking.ask !== undefined,
-    hasStarredTotals: released && true,
   };
 
   const { input, options, cells } = await resolveAmbiguities(asking, async (answers) => {
     const given = { ...answers, name };
-    const read = await readCells(bytes, {
+    const cells = await readCells(bytes, {
       ...given,
       encoding: given.encoding ?? (applies ? saved : undefined),
       expected,
     });
-    const cells = { ...read, release: released?.version };
 
     if (confirm !== undefined && mapping === undefined) {
       const settled = tryWithoutMapping(cells, program, given);
@@ -169,7 +187,7 @@ async function readForProgram(
   });
   if (input === undefined) throw new Error("An unambiguous table always has an input.");
 
-  const hidesColumns = hasSpareColumns(input) && !released && !mayUseWholeFile(program, settings);
+  const hidesColumns = hasSpareColumns(input) && !mayUseWholeFile(program, settings);
   const hidesFilter = !input.isCopy && Object.values(mapping?.where ?? {}).some((filter) => filter.public === false);
   const copy =
     hidesColumns || hidesFilter ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
@@ -185,6 +203,7 @@ async function readForProgram(
   const recorded = isAnswered ? withoutTotalLine(options, line) : options;
   return {
     input: copy ?? input,
+    uncut: hidesColumns && !hidesFilter ? input : undefined,
     options: recorded,
     hasOtherEncoding: !applies && options.encoding === undefined,
     warnings,

@@ -1,7 +1,7 @@
 import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
-import type { Answers, AnyDoubt, Cells, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
+import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
@@ -112,19 +112,11 @@ export type LoadOptions = {
   readonly tasks?: readonly MapTask[] | undefined;
 };
 
-/** How an earlier release's loader differs from this one. */
-export type ReleasedLoader = {
-  readonly version: NonNullable<Cells["release"]>;
-  readonly hasBackports: boolean;
-  readonly keepSpaces: (pkg: Package, names: ReadonlyMap<string, string>) => ReadonlyMap<string, string>;
-};
-
 /** What the steps of a load share. */
 export type LoadContext = LoadOptions & {
   readonly spelling: OptionSpelling;
   /** Leaves a move to another Python to the job's preview, so that a run's identity doesn't depend on it. */
   readonly keepsInterpreter?: boolean | undefined;
-  readonly released?: ReleasedLoader | undefined;
   /** For warnings about paths: the entry of a program that a front end bundled, or the program folder that it's from. */
   readonly local?: { readonly entry?: string; readonly folder?: string } | undefined;
 };

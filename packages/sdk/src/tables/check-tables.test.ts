@@ -6,13 +6,13 @@ import type { CertificateShows } from "../certificates/certificate.ts";
 import { checkCertificate } from "../certificates/check-certificate.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { identifyBatch, identifyJob } from "../jobs/engine/identity.ts";
-import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { TableOptions } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
 import { makePackage } from "../programs/make-package.ts";
 import { resolveJobOptions } from "../requester/request/job-options.ts";
 import { hashRules } from "../rules/hash-rules.ts";
+import { type RecordedTable, readTableRecord, serializeRecord } from "./record.ts";
 
 const market = mockJobMarket();
 const GIFTS = "Shop,Net,Status,Remark\nNorth,60,Paid,a\nNorth,400,Refunded,b\nSouth,45,Paid,c\n";
@@ -24,8 +24,8 @@ const mapping = {
 } as const;
 
 const withSkip = (skip: string[] | undefined) => ({ ...mapping, where: { Status: { keep: ["Paid"], skip } } });
-/** What 0.4.0 announced for that mapping, whatever it skipped. */
-const RELEASED_HASH = "0xa7aa88355d665c4b058ba5071851d9f2870ccae1ef506459cf0ac93ad121956f";
+/** The hash of that mapping in a version 1 record, which doesn't cover what it skips. */
+const V1_HASH = "0xa7aa88355d665c4b058ba5071851d9f2870ccae1ef506459cf0ac93ad121956f";
 
 const load = (table: TableOptions, text = GIFTS) =>
   loadProgram({ program: "totals@1.2", files: { "t.csv": text }, table });
@@ -94,7 +94,7 @@ test("the rules hash covers the mapping and every table option, and never change
   const hashes = await Promise.all(Object.entries(all).map(([name, value]) => announce({ [name]: value })));
   const noTotals = hashRules(await loadProgram({ program: "totals@1.2", settings: { "total-line": "data" } })).hash;
   assert.equal(new Set([...hashes, noTotals, await announce({})]).size, hashes.length + 2);
-  assert.equal(await announce({ mapping: withSkip(undefined) }), RELEASED_HASH);
+  assert.equal(await announce({ mapping: withSkip(undefined) }), V1_HASH);
   assert.equal(hashes[0], "0x251621eb8bd0438fb60da4721851d9f2870ccae1ef506459cf0ac93ad121956f");
 });
 
@@ -121,7 +121,7 @@ test("says so if a table yields the job's data, but isn't its original", async (
   assert.deepEqual([await isRemarked(GIFTS), await isRemarked(`${GIFTS}South,9,Refunded,d\n`)], [false, true]);
 });
 
-test("a job without a note, as earlier releases made it, has its data checked by the reader", async () => {
+test("a job without a note has its data checked by the reader", async () => {
   const rules = await announce({});
   const copy = async (text: string, table: TableOptions = {}) => withDataNote(await load(table, text), undefined);
   for (const pkg of [
@@ -172,12 +172,12 @@ test("rows with a value that wasn't announced are never green, however the job w
   assert.match(await judge(open, { rules, table }), /^Not accepted/);
   assert.match(await judge(longer, { rules, table }), /^Not accepted/);
   assert.equal(await judge(await load({ mapping }), { rules, table }), "tableRows");
-  assert.equal(await judge(longer, { rules: RELEASED_HASH, table }), "tableRows");
+  assert.equal(await judge(longer, { rules: V1_HASH, table }), "tableRows");
   assert.equal(await getLeftOut(open, text), '"Status" = "P\\u{430}id" (2); "Status" = "Refunded" (1)');
 });
 
-test("a hash that 0.4.0 announced still fits its mapping", async () => {
-  assert.equal(await judge(await load({ mapping }), { rules: RELEASED_HASH }), "");
+test("an announced hash of a version 1 record still fits its mapping", async () => {
+  assert.equal(await judge(await load({ mapping }), { rules: V1_HASH }), "");
 });
 
 test("an invisible character doesn't make another value", async () => {
@@ -277,13 +277,18 @@ test("a filter that the announcement lacks is refused", async () => {
   assert.match(await judge(await load({ mapping }), { rules }), /^Not accepted/);
 });
 
-test("names the masked row that a release dropped", async () => {
+test("names the masked row that a stored job lacks", async () => {
   const text = GIFTS.replace("North,400,Refunded,b", "***,400,Paid,");
-  const [released] = await loadReleasedPackages(
-    { program: "totals@1.2", files: { "t.csv": text }, table: { mapping } },
-    {},
-  );
-  assert.equal(await getLeftOut(released as Package, text), "line 3 as a total");
+  const pkg = await load({ mapping, skipLines: [3] }, text);
+  const { options, tables: [table] = [] } = readTableRecord(pkg) ?? assert.fail();
+  const { choices } = table ?? assert.fail();
+
+  // Its record doesn't say that the line was skipped.
+  const record = {
+    options: { ...options, skipLines: undefined },
+    tables: [{ ...(table as RecordedTable), choices: { ...choices, skipLines: undefined } }],
+  };
+  assert.equal(await getLeftOut(withDataNote(pkg, serializeRecord(record)), text), "line 3 as a total");
 });
 
 test("a filter that doesn't say what it skips is accepted, with a caveat for a reader who has the file", async () => {
@@ -323,7 +328,7 @@ test("a private filter's caveat doesn't stand in for rows that nobody announced"
 test("stating that a filter is public keeps its hash, and a private one isn't hashed", async () => {
   const state = (isPublic: boolean) => ({ ...mapping, where: { Status: { keep: ["Paid"], public: isPublic } } });
   const unfiltered = { ...mapping, where: undefined, ignore: ["Remark", "Status"] };
-  assert.equal(await announce({ mapping: state(true) }), RELEASED_HASH);
+  assert.equal(await announce({ mapping: state(true) }), V1_HASH);
   assert.equal(await announce({ mapping: state(false) }), await announce({ mapping: unfiltered }));
 });
 

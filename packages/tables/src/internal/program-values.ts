@@ -63,7 +63,7 @@ export function readValues(
   const evidence = collectEvidence(cells, read);
 
   const delimiter = original.source.names.length > 1 ? original.source.known.delimiter : saved.delimiter;
-  const checked = checkSavedAnswers(original.release ? {} : saved, { ...evidence.end({}), delimiter });
+  const checked = checkSavedAnswers(saved, { ...evidence.end({}), delimiter });
   const stale = checked.stale.filter((name) => given[name] === undefined);
   const notation = evidence.end({
     decimal: given.decimal ?? (stale.includes("decimal") ? undefined : saved.decimal) ?? numbers.mark,

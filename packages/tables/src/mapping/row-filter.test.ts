@@ -31,11 +31,10 @@ test("a new value stops the table, even in a row that another filter leaves out"
   assert.throws(() => filterRows(table, where), /line 3 has the new value "East" in the column "Shop"/);
 });
 
-test("the rows of a release's run are filtered as that release did", () => {
+test("a filter ignores case and invisible characters", () => {
   const table = buildCells("Status", "paid", "Pa\u200bid", "Disputed");
 
   assert.deepEqual(listKept(table, { Status: { keep: ["Paid"] } }), [2, 3]);
-  assert.deepEqual(listKept({ ...table, release: "0.4.0" }, { Status: { keep: ["Paid"], skip: [] } }), [2]);
 });
 
 test("a short row has empty cells", () => {
@@ -49,11 +48,10 @@ test("a unique column has no value twice, in any spelling", () => {
   assert.throws(() => requireUnique(table, "Email"), /lines 2 and 4 have the same "Email"/);
 });
 
-test("a release's run has the values that were unique to that release", () => {
+test("values that only differ invisibly aren't unique", () => {
   const table = buildCells("Email", "ada", "a\u200bda");
 
   assert.throws(() => requireUnique(table, "Email"), /have the same/);
-  requireUnique({ ...table, release: "0.4.0" }, "Email");
 });
 
 test("a row that is left out is listed once, under the first filter that it fails", () => {

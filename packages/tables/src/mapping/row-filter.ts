@@ -1,29 +1,20 @@
 import { normalizeName } from "@quorate/programs/internal";
 import { TableProblem } from "../internal/formats/split-csv.ts";
-import { toReleasedFilterKey } from "../legacy/index.ts";
 import type { Cells } from "../read-table.ts";
 import type { RowFilter, RowFilters } from "./types.ts";
 
 type Judge = (value: string | undefined) => "keep" | "skip" | "new";
 
 /** Compiles a filter, which compares values like names. It returns `new` for a value that nobody has decided on. */
-export function createRowFilter(filter: RowFilter): Judge {
-  return compileFilter(filter, normalizeName);
-}
-
-function compileFilter({ keep, skip }: RowFilter, toFilterKey: (value: string) => string): Judge {
-  const kept = new Set(keep.map(toFilterKey));
-  const skipped = skip && new Set(skip.map(toFilterKey));
+export function createRowFilter({ keep, skip }: RowFilter): Judge {
+  const kept = new Set(keep.map(normalizeName));
+  const skipped = skip && new Set(skip.map(normalizeName));
 
   return (value = "") => {
-    const key = toFilterKey(value);
+    const key = normalizeName(value);
     if (kept.has(key)) return "keep";
     return skipped === undefined || skipped.has(key) ? "skip" : "new";
   };
-}
-
-function getNormalizer({ release }: Cells): (value: string) => string {
-  return release === undefined ? normalizeName : toReleasedFilterKey;
 }
 
 /** Makes a filter that keeps some of a column's values, and knows all others. */
@@ -46,7 +37,7 @@ export function listCells({ columns, rows }: Cells, column: string): readonly st
 export function filterRows(table: Cells, where: RowFilters = {}): Cells {
   let { rows } = table;
   for (const [column, filter] of Object.entries(where)) {
-    const judge = compileFilter(table.release ? { keep: filter.keep } : filter, getNormalizer(table));
+    const judge = createRowFilter(filter);
     const place = table.columns.indexOf(column);
 
     const unknown = table.rows.find(({ cells }) => judge(cells[place]) === "new");
@@ -68,7 +59,7 @@ export function requireUnique(table: Cells, column: string): void {
   const lines = new Map<string, number>();
 
   for (const { line, cells } of table.rows) {
-    const key = getNormalizer(table)(cells[place] ?? "");
+    const key = normalizeName(cells[place] ?? "");
     if (lines.has(key))
       throw new TableProblem(
         `lines ${lines.get(key)} and ${line} have the same "${column}", which has to be unique; delete the one that doesn't count`,

@@ -21,7 +21,7 @@ test("a folder's batch stays with its command after the loader has changed, and 
     assert.notEqual((await identifyWork(await toCommand(changes), saved, assert.fail)).work, saved.work);
 });
 
-test("a batch that a release began keeps its interpreter, although its script's header now chooses another", async () => {
+test("a batch keeps its interpreter, although its script's header now chooses another", async () => {
   const source = { program: "a.py", files: { "a.py": '# /// script\n# requires-python = ">=3.13"\n# ///\n' } };
   const command = await toCommand({});
   const older = await loadProgram({ ...source, runtime: "python-3.11" });
@@ -31,8 +31,10 @@ test("a batch that a release began keeps its interpreter, although its script's 
   const inputs = getIdentities(pkg) ?? assert.fail();
   assert.equal(pkg.manifest.program, "python-3.13.5.wasm");
 
-  const resumed = await identifyWork({ ...command, pkg, inputs }, begun, () => {});
+  const unmatched = await identifyWork({ ...command, pkg, inputs }, begun, assert.fail);
+  assert.notEqual(unmatched.work, begun.work);
+
+  const resumed = await identifyWork({ ...command, pkg, inputs, claimedCall: unmatched.call }, begun, () => {});
   const again = await identifyWork({ ...command, pkg, inputs }, resumed, () => {});
-  for (const { work, released } of [resumed, again])
-    assert.deepEqual([work, released?.manifest], [begun.work, older.manifest]);
+  for (const { work, kept } of [resumed, again]) assert.deepEqual([work, kept?.manifest], [begun.work, older.manifest]);
 });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { encodePackage, type Package } from "@quorate/core";
 import { CHANGED_READING, type getIdentities, getKeptPackage, matchRuns } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
-import { toLegacyHashInput, toLegacyPackage } from "../../legacy/runs.ts";
+import { toHashedPackage } from "./hashed-package.ts";
 import type { MapState } from "./map-folder.ts";
 
 type Identity = Pick<MapState, "work" | "call">;
@@ -13,40 +13,44 @@ type Command = {
   readonly inputs: Partial<NonNullable<ReturnType<typeof getIdentities>>>;
   /** Tells a retry from the batch before it. */
   readonly suffix: string;
+  /** The hash of a call that the user has declared to be the one that began the folder's batch. */
+  readonly claimedCall?: string | undefined;
 };
 
 /**
  * Identifies a command's batch. If the same command began the folder's batch, that keeps its hash.
  *
- * @returns With `released`, the package for its remaining jobs, if a release began it on another interpreter.
+ * @returns With `kept`, the package for its remaining jobs, if it began on another interpreter.
  */
 export async function identifyWork(
-  { pkg, work, inputs, suffix }: Command,
+  { pkg, work, inputs, suffix, claimedCall }: Command,
   saved: (Identity & Pick<MapState, "interpreter">) | undefined,
   warn: (message: string) => void,
-): Promise<Identity & { readonly released?: Package }> {
+): Promise<Identity & { readonly kept?: Package }> {
   const call = inputs.inputsHash && hashWithTasks(inputs.inputsHash, work) + suffix;
   const identify = (each: Package): string => hashWork(each, work) + suffix;
   if (saved === undefined) return { work: identify(pkg), call };
 
-  const batch = { key: saved.work, callHash: saved.call, interpreter: saved.interpreter };
-  const identities = { callHash: call, package: pkg, loadEarlier: inputs.loadEarlier };
-  const { value: match } = await matchRuns(identities, {
-    findByCall: async (hash) => (hash === saved.call ? [batch] : []),
-    findByPackage: async (each) => (identify(each) === saved.work ? [batch] : []),
-    hasUnhashed: async () => saved.call === undefined,
-  }).next();
+  const batch = { key: saved.work, interpreter: saved.interpreter };
+  const savedCall = saved.call ?? claimedCall;
+  const { value: match } = await matchRuns(
+    { callHash: call, package: pkg },
+    {
+      findByCall: async (hash) => (hash === savedCall ? [batch] : []),
+      findByPackage: async (each) => (identify(each) === saved.work ? [batch] : []),
+    },
+  ).next();
   // A folder pins its ready program's version, so another one is the user's choice.
   if (match === undefined || match.isPreviousVersion) return { work: identify(pkg), call };
 
   if (match.isChanged) warn(CHANGED_READING);
-  const released = getKeptPackage(match, pkg);
-  return { work: saved.work, call, ...(released && { released }) };
+  const kept = await getKeptPackage(match, pkg, inputs.loadOnOtherPython);
+  return { work: saved.work, call, ...(kept && { kept }) };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */
 function hashWork(pkg: Package, work: Tasks): string {
-  return hashWithTasks(encodePackage(toLegacyHashInput(toLegacyPackage(pkg))), work);
+  return hashWithTasks(encodePackage(toHashedPackage(pkg)), work);
 }
 
 function hashWithTasks(program: string | Uint8Array, { tasks }: Tasks): string {

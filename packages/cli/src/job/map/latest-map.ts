@@ -10,18 +10,21 @@ type LatestBatch = {
   readonly cwd: string;
   readonly program: string;
   readonly options: Readonly<Record<string, string | boolean | readonly string[]>>;
+  /** Set if resuming declares that this call began a batch that has no call hash. */
+  readonly claimedCall?: string | undefined;
 };
 const schema: z.ZodType<LatestBatch> = z.strictObject({
   cwd: z.string(),
   program: z.string(),
   options: z.record(z.string(), z.union([z.string(), z.boolean(), z.array(z.string())])),
+  claimedCall: z.string().optional(),
 });
 
 const getFilePath = (home: string): string => join(home, "maps", "latest.json");
 
 /** Saves a new batch's command for `quorate job map --resume`. */
-export function saveLatest(home: string, program: string, options: object): void {
-  safeWriteFile(getFilePath(home), `${JSON.stringify({ cwd: process.cwd(), program, options })}\n`);
+export function saveLatest(home: string, program: string, options: object, claimedCall?: string): void {
+  safeWriteFile(getFilePath(home), `${JSON.stringify({ cwd: process.cwd(), program, options, claimedCall })}\n`);
 }
 
 /**

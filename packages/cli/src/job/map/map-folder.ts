@@ -18,14 +18,14 @@ import { safeWriteFile } from "../../state/atomic-write.ts";
 
 /**
  * Which batch a results folder belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a
- * copy for scripts. Earlier versions saved only those, so a batch that the store lacks is imported from them.
+ * copy for scripts. A batch that the store lacks is imported from them.
  */
 export type MapState = MarketDomain & {
-  /** The batch's idempotency key. Earlier versions had none. */
+  /** The batch's idempotency key. A folder of format 2 has none. */
   readonly id?: string | undefined;
   /** Hash of program, data and tasks. */
   readonly work: string;
-  /** The same, of the program and data before they were loaded. Releases up to 0.4.0 saved none. */
+  /** The same, of the program and data before they were loaded. Folders up to format 5 have none. */
   readonly call?: string | undefined;
   /** Includes the version that this batch is pinned to. */
   readonly programId?: string | undefined;
@@ -103,6 +103,24 @@ export function readWorkHashes(folder: string): Pick<MapState, "work" | "call"> 
   return existsSync(getFilePath(folder)) ? parseState(getFilePath(folder)) : undefined;
 }
 
+/** Whether a folder's batch has jobs to finish, and lacks the call hash that would tell if it's this work. */
+export function isUnmatched(folder: string, own: Pick<MapState, "chainId" | "market" | "work" | "call">): boolean {
+  if (own.call === undefined || !existsSync(getFilePath(folder))) return false;
+
+  const state = parseState(getFilePath(folder));
+  // A retry's hash has a suffix, and is never the batch before it.
+  const isOtherHash = state.work !== own.work && state.work.split("/")[1] === own.work.split("/")[1];
+  return state.call === undefined && isOtherHash && isOnMarket(state, own) && mayHaveUncollectedJobs(state);
+}
+
+function isOnMarket({ chainId, market }: MarketDomain, own: MarketDomain): boolean {
+  return chainId === own.chainId && market.toLowerCase() === own.market.toLowerCase();
+}
+
+function mayHaveUncollectedJobs({ isCollected, jobs }: z.infer<typeof stateSchema>): boolean {
+  return isCollected !== true && Object.keys(jobs).length > 0;
+}
+
 /**
  * Reads the state of an earlier run with the same program, data and tasks.
  *
@@ -121,11 +139,10 @@ export function readMap(
   }
 
   const state = parseState(file);
-  const { id, work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
-  const isSameRun = work === own.work && chainId === own.chainId && market.toLowerCase() === own.market.toLowerCase();
+  const { id, work, perJob, jobs, only, leftOut, lost } = state;
+  const isSameRun = work === own.work && isOnMarket(state, own);
   if (!isSameRun) {
-    const mayHaveUncollectedJobs = isCollected !== true && Object.keys(jobs).length > 0;
-    if (mayHaveUncollectedJobs)
+    if (mayHaveUncollectedJobs(state))
       throw new FatalError(
         "USAGE_TASKS",
         `The run in ${folder} isn't finished, and you may have paid for some of its jobs. Its program, data, ` +

@@ -40,7 +40,14 @@ import { createOptionFormatter, showSuggestedPrice } from "../request/terms.ts";
 import { advise } from "../run/run.ts";
 import { forecast } from "./forecast.ts";
 import { showBatchEvent } from "./map-events.ts";
-import { type MapState, readInterpreter, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";
+import {
+  type MapState,
+  readInterpreter,
+  readTaskResults,
+  readWorkHashes,
+  saveTaskResult,
+  writeMap,
+} from "./map-folder.ts";
 import { pluralize, showTrial, warnAboutRepeats } from "./task-trial.ts";
 import type { TaskOptions } from "./tasks.ts";
 
@@ -96,7 +103,8 @@ export async function runJobs(
   };
 
   // `--resume` finds the run even if no key can be unlocked now.
-  if (saved !== undefined) save(saved);
+  // The folder only gets this command's hash once its batch has accepted the command.
+  if (saved !== undefined) save({ ...saved, call: readWorkHashes(folder)?.call });
   const frontEnd = saved === undefined ? startBatch(context, map, request, save) : continueBatch(map, saved);
   const quorate = await connectForJobs(context, token, parseVia(options));
 
@@ -113,7 +121,7 @@ export async function runJobs(
       if (!isAccepted) map.remember();
       isAccepted = true;
 
-      save(applyProgress(map, state as MapState, progress));
+      save({ ...applyProgress(map, state as MapState, progress), call: map.identity.call });
       output.progress(`${Object.keys(progress.costs).length} of ${progress.jobCount} jobs done`);
     },
   };

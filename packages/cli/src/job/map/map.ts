@@ -26,6 +26,7 @@ import { readLatest, requireUnchanged, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem } from "./map-events.ts";
 import {
   deleteTaskResults,
+  isUnmatched,
   type MapState,
   readInterpreter,
   readMap,
@@ -49,6 +50,15 @@ const MAX_WALL_TIME_S = 600;
  * @throws RetryableError `MAP_UNFINISHED` if a job gave no results. The other results are still written.
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
+  await mapCommand(context, program, typed, undefined);
+}
+
+async function mapCommand(
+  context: Context,
+  program: string,
+  typed: MapOptions,
+  claimedCall: string | undefined,
+): Promise<void> {
   const options = findFiles(typed);
   const { work, pkg: loaded, programId } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
@@ -65,18 +75,34 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
     const saved = readWorkHashes(folder);
-    const { released, ...hashes } = await identifyWork(
-      { pkg: loaded, work, inputs: getIdentities(loaded) ?? {}, suffix },
+    const { kept, ...hashes } = await identifyWork(
+      { pkg: loaded, work, inputs: getIdentities(loaded) ?? {}, suffix, claimedCall },
       saved && { ...saved, interpreter: readInterpreter(folder) },
       (text) => context.output.warn(text),
     );
-    const pkg = { ...loaded, ...released };
+    const pkg = { ...loaded, ...kept };
     const identity = { chainId, market, token: token.address, programId, ...hashes };
+    if (isUnmatched(folder, identity)) {
+      saveLatest(context.home, program, typed, identity.call);
+      throw batchUnmatched(context, folder);
+    }
+
     const map = { options, work, pkg, token, folder, identity, sampleRate, isInteractive, isRetry };
     await runMap(context, program, map, () => saveLatest(context.home, program, typed));
   } finally {
     lock.close();
   }
+}
+
+function batchUnmatched(context: Context, folder: string): FatalError {
+  return new FatalError(
+    "RUN_UNMATCHED",
+    `The run in ${folder} isn't finished, and you may have paid for some of its jobs. It was saved without a hash of ` +
+      "its command, and doesn't match this one. Nothing was paid now. If its program, data and tasks are as they " +
+      `were, an update reads them differently. Then continue it with: ${context.next("job map --resume")}\n` +
+      "Otherwise put them back first. With another --out, you pay for every task again.",
+    { details: { folder } },
+  );
 }
 
 /** Reads the tasks, and the program that runs them. */
@@ -90,7 +116,7 @@ async function loadWork(
   const read = (header = options.header) =>
     readTasks({ ...options, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
   const { tables, ...work } = await read().catch((error: unknown) => {
-    // Earlier versions treated row 1 as the header. A batch resumes only if that yields its original tasks.
+    // A saved batch may have taken row 1 for the header unasked. It resumes only if that yields its original tasks.
     const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;
     if (!hasBegun || !isQuorateError(error) || error.details?.doubt !== "header") throw error;
     return read("1");
@@ -217,7 +243,7 @@ async function reportBatch(
  */
 export async function resumeMap(context: Context, typed: MapOptions): Promise<void> {
   const { retry, yes, secondPanel, maxTotal, check, wait, ...fixed } = typed;
-  const { cwd, program, options } = readLatest(context.home);
+  const { cwd, program, options, claimedCall } = readLatest(context.home);
   requireUnchanged(options, fixed);
 
   try {
@@ -231,7 +257,7 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
     ...omitUndefined({ secondPanel, maxTotal, check, wait }),
     ...(retry === true ? { retry, yes } : {}),
   };
-  await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
+  await mapCommand(context, program, { ...options, ...changes } as unknown as MapOptions, claimedCall);
 }
 
 /** Checks that the results can be written, before anything is paid. */

@@ -4,7 +4,6 @@ import type { FrontEnd } from "@quorate/sdk/internal/node";
 import type { RunOptions, RunOutput } from "@quorate/sdk/jobs";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { openRunNotes } from "../../legacy/runs.ts";
 import { checkStartup } from "../../package/preview.ts";
 import { connectForJobs } from "../client.ts";
 import { explainCap, getDefaultCap } from "../request/default-cap.ts";
@@ -12,7 +11,8 @@ import { type LoadedJob, toJobRequest } from "../request/job-request.ts";
 import { confirm, type OpenOptions } from "../request/panel.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
-import { fetchPackage, followRun, type Publication } from "./run.ts";
+import { followRun, type Publication } from "./run.ts";
+import { stopForNotedJobs } from "./unmatched-jobs.ts";
 
 export type RunFlags = RequestOptions & OpenOptions & SecondPanelOptions & { readonly show?: "program" | "everything" };
 
@@ -30,13 +30,12 @@ export async function runLoadedJob(
   const { maxTotal = getDefaultCap(options, token), ...repair } = parseSecondPanel(options, token);
 
   const quorate = await connectForJobs(context, token);
-  const notes = openRunNotes(context, quorate.client, job, token);
 
   let pkg: Package = job.work.pkg;
   const frontEnd: FrontEnd = {
     ...request.frontEnd,
-    findEarlierJob: notes.take,
     async confirmPlan(plan, providers) {
+      await stopForNotedJobs(context, quorate.client);
       await link?.onPlan(plan.result?.kind === "ok" ? plan.result.output : undefined);
       await request.frontEnd.confirmPlan?.(plan, providers);
       if (request.draw === undefined) context.output.progress("uploading the package");
@@ -47,15 +46,12 @@ export async function runLoadedJob(
     },
   };
 
-  const getPackage = async (): Promise<Package | undefined> =>
-    notes.jobId === undefined ? pkg : fetchPackage(context, quorate.client, notes.jobId)();
+  const getPackage = async (): Promise<Package> => pkg;
   const start = (call: RunOptions): Promise<RunOutput> =>
     quorate.runJob({ ...request, ...repair, maxTotal, frontEnd }, call).catch((error: unknown) => {
       throw explainCap(error, options, token) ?? error;
     });
-  await followRun(context, quorate.client, { token, options, getPackage, start, publication: link }).finally(
-    notes.release,
-  );
+  await followRun(context, quorate.client, { token, options, getPackage, start, publication: link });
 }
 
 function confirmLock(context: Context, options: RunFlags): Promise<void> {

@@ -28,7 +28,6 @@ import { chooseToken, readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framework/exit-codes.ts";
 import { parseInteger } from "../../input/units.ts";
-import { forgetRun } from "../../legacy/runs.ts";
 import { getJobClient } from "../client.ts";
 import { chooseCommand, isUnpublished, RUN_LINK } from "../link/unpublished-jobs.ts";
 import { confirm, nobodyTrusted, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
@@ -40,6 +39,7 @@ import { findJobId, findSdkFolder, readSavedJob } from "../store/saved-jobs.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
 import { describeCost, describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
+import { jobsUnmatched } from "./unmatched-jobs.ts";
 
 /** `job resume` */
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
@@ -98,9 +98,7 @@ export async function fetchResult(
   const deliveryTimeoutMs = parseWait(options);
   const client = await getJobClient(context, { signs: true, opens: jobId });
   const show = (result: CheckedResult): Promise<void> =>
-    deliverResult(context, jobId, () =>
-      showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)),
-    );
+    deliverResult(() => showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)));
 
   // A backend may still come back for its result, and would pay again if its run were finished.
   const finishesRun = findSdkFolder(context.home, jobId) === undefined;
@@ -233,9 +231,7 @@ export async function followRun(
     const { cost, pruned, dishonest, run } = result;
     const members = { cost, pruned, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
     const published = await publication?.publish(client, result.jobId);
-    await deliverResult(context, result.jobId, () =>
-      showResult(context, result, options, getPackage, { ...members, ...published }),
-    );
+    await deliverResult(() => showResult(context, result, options, getPackage, { ...members, ...published }));
   };
 
   try {
@@ -252,7 +248,6 @@ export async function followRun(
 
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
     if (saved !== undefined && isFinalError(error)) {
-      forgetRun(context.home, jobId);
       const pruned = saved.attempts.some(({ end }) => end?.pruned);
       context.output.step(`You paid ${describeCost({ cost: getRunCost(saved), pruned }, token)}.`);
     }
@@ -312,7 +307,6 @@ async function requireResult(
     });
   } catch (error) {
     if (!isFinalError(error)) throw error;
-    forgetRun(context.home, jobId);
     const run = await findRun(client.runStore, jobId);
     await reportDishonestProviders(context, run?.attempts ?? [], { yes: true });
     const way = findContinuation(context, run, jobId, command);
@@ -326,7 +320,7 @@ function isFinalError(error: unknown): error is FatalError {
 }
 
 /** Shows a result. Once it's delivered, the same `job run` starts a new job. */
-async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
+async function deliverResult(print: () => Promise<void>): Promise<void> {
   let isLost = false;
   const onLost = (): void => {
     isLost = true;
@@ -337,7 +331,6 @@ async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise
     // Stdout reports a failed write asynchronously.
     await setImmediate();
     if (isLost) throw new OutputLost();
-    forgetRun(home, jobId);
   } finally {
     process.stdout.off("error", onLost);
   }
@@ -357,6 +350,7 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 export function advise(context: Context, error: unknown, again: Again): unknown {
   if (isQuorateError(error, "BUDGET_TOO_LOW") && !error.message.includes("--max-total"))
     return reword(error, `${error.message} See --max-total and --price.`);
+  if (isQuorateError(error, "RUN_UNMATCHED")) return jobsUnmatched(context, String(error.details?.jobIds).split(" "));
   if (isQuorateError(error, "TRUST_MISSING")) return nobodyTrusted(context);
   if (isQuorateError(error, "PRICE_UNKNOWN"))
     return reword(error, `${error.message} Add --price, or see who's online: ${context.next("provider list")}`);

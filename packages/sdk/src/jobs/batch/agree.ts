@@ -24,6 +24,7 @@ import {
   type RunState,
   type TaskSplit,
 } from "../engine/state.ts";
+import { adviseSavedId } from "../find/unhashed-runs.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
 import { getRuntime } from "../runtime.ts";
@@ -40,7 +41,7 @@ export async function agreeOnBatch(
   call: BatchOptions,
 ): Promise<RunState> {
   const { options, secondPanel } = resolveRunTerms(parameters);
-  if (saved !== undefined) requireSameWork(saved, identity, options);
+  if (saved !== undefined) requireSameWork(saved, identity, parameters.tasks.length, options);
 
   const state = saved ?? (await createBatch(client, identity, parameters, options));
   await dropUnusedRequests(client, state, parameters, call.signal);
@@ -60,12 +61,16 @@ export async function agreeOnBatch(
   return state;
 }
 
-function requireSameWork({ fingerprint, split }: RunState, identity: Identity, { token }: JobOptions): void {
-  if (fingerprint === identity.fingerprint && split !== undefined && isAddressEqual(split.token, token)) return;
+function requireSameWork(saved: RunState, identity: Identity, taskCount: number, { token }: JobOptions): void {
+  const { fingerprint, split } = saved;
+  const isSameSplit = split?.taskCount === taskCount && isAddressEqual(split.token, token);
+  if (isSameSplit && fingerprint === identity.fingerprint) return;
+
+  const mayBeSameCall = isSameSplit && identity.callHash !== undefined;
   throw new FatalError(
     "BATCH_CHANGED",
     "This batch began with another program, other data or tasks, or another token. Nothing more was paid. " +
-      "Put them back as they were, or start a new batch with another id.",
+      `Put them back as they were, or start a new batch with another id.${mayBeSameCall ? adviseSavedId(saved) : ""}`,
   );
 }
 
@@ -79,7 +84,7 @@ async function requireTermsMet({ keyStore }: JobClient, state: RunState, terms: 
     if (record !== undefined) records.push(record);
   }
 
-  // Earlier releases let a batch change this halfway. No value would fit all of its jobs.
+  // A saved batch can have both public and private jobs. No value would fit them all.
   const arePublic = await Promise.all(records.map((record) => isPublicJob(record.request, record)));
   const isMixed = new Set(arePublic).size > 1;
 

@@ -14,6 +14,7 @@ import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
 import { getInterpreterToSave, getMovedPackage, withSavedInterpreter } from "../fallback.ts";
 import { withSavedBatch } from "../find/find-batch.ts";
+import { isBatchWithoutId } from "../find/unhashed-runs.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
@@ -40,7 +41,7 @@ const DEFAULT_CONCURRENCY = 8;
  * pays for no job twice.
  *
  * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `RUN_DECLINED`,
- *   `RUN_DAMAGED`.
+ *   `RUN_DAMAGED`, `RUN_UNMATCHED`.
  */
 export async function runBatch(
   client: JobClient,
@@ -62,7 +63,7 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   requireValidSizes(given, options);
   requireDistinctFiles(given.package, given.tasks);
 
-  const draft = await withSavedBatch(client, given);
+  const draft = await withSavedBatch(client, given, options.signal);
   const identity = { ...identifyBatch(client, draft), callHash: draft.callHash };
   const claimed = draft.reservation === undefined ? await claim(client, identity.key, options.signal) : undefined;
   const saved = (claimed ?? draft.reservation)?.saved;
@@ -83,7 +84,8 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
 
     const state = await agreeOnBatch(client, { ...identity, limits, interpreter, moved, saved }, parameters, options);
     if (saved === undefined) await beginBatch(client, state, draft);
-    return await finishBatch(client, state, parameters, options);
+    const hashed = saved === undefined ? state : await withCallHash(client, state, draft);
+    return await finishBatch(client, hashed, parameters, options);
   } finally {
     await claimed?.unlock();
   }
@@ -98,6 +100,15 @@ async function beginBatch({ runStore }: JobClient, state: RunState, { reservatio
     await runStore.delete(state.key);
     throw error;
   });
+}
+
+/** A batch without a call hash gets that of the call that continues it, which then finds it whatever it loads. */
+async function withCallHash(client: JobClient, state: RunState, { callHash }: BatchDraft): Promise<RunState> {
+  if (state.callHash !== undefined) return state;
+
+  const hashed = { ...state, callHash };
+  if (isBatchWithoutId(client, hashed)) await indexCall(client.runStore, hashed);
+  return hashed;
 }
 
 /** Prepares a new batch. One that has begun keeps its split, its interpreter, and the limits that were raised for it. */

@@ -5,6 +5,7 @@ import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "../find/find-job.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
+import { adviseSavedId } from "../find/unhashed-runs.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { isResumable } from "../storage/open-runs.ts";
 import { getRunKey } from "./identity.ts";
@@ -76,13 +77,15 @@ export async function claimJobRun(
 }
 
 /**
- * Takes the key for a job that matches no saved run. A canceled request frees its `id` for other work.
+ * Takes the key for a job that matches no saved run. A canceled request frees its `id` for other work. So does an
+ * unpaid one without a call hash, which may be this very call's.
  *
  * @throws FatalError `RUN_ID_REUSED`
  */
 export async function claimNewRun(
   client: JobClient,
   draft: PackagedDraft,
+  signal?: AbortSignal,
 ): Promise<Omit<Claim, "unlock"> & Pick<FoundRun, "unlock">> {
   if (draft.reservation === undefined) {
     const [prefix] = identifyDraft(client, draft).keyPrefixes;
@@ -92,7 +95,11 @@ export async function claimNewRun(
 
   const { key, saved } = draft.reservation;
   if (saved === undefined || (await isCanceledForGood(client, getFirstJob(saved)))) return { key, saved };
-  throw idReused(getFirstJob(saved), await findDifference(client, saved, draft));
+
+  const difference = await findDifference(client, saved, draft);
+  const mayBeSameCall = saved.callHash === undefined && draft.callHash !== undefined && difference === OTHER_WORK;
+  if (mayBeSameCall && !(await hasPaid(client, saved, signal))) return { key, saved };
+  throw idReused(getFirstJob(saved), difference, mayBeSameCall ? adviseSavedId(saved) : "");
 }
 
 /** The first job of the run that has an idempotency key. Undefined if the key is free. */
@@ -101,11 +108,11 @@ export async function findJobOfId(client: JobClient, id: string): Promise<Hex | 
   return jobId === undefined || (await isCanceledForGood(client, jobId)) ? undefined : jobId;
 }
 
-export function idReused(jobId: Hex, difference: string = OTHER_WORK): FatalError {
+export function idReused(jobId: Hex, difference: string = OTHER_WORK, advice = ""): FatalError {
   return new FatalError(
     "RUN_ID_REUSED",
     `This id belongs to job ${jobId}, which has ${difference}. Nothing more was paid. ` +
-      "Use a new id, or cancel that job if it's unpaid.",
+      `Use a new id, or cancel that job if it's unpaid.${advice}`,
     { details: { jobId } },
   );
 }

@@ -16,6 +16,9 @@ import type { RunState } from "./state.ts";
 /** Every batch's key starts with it. */
 export const BATCH_PREFIX = "batch-";
 
+/** An `id` that names a saved run by its key. Errors give it out for runs without a call hash. */
+const SAVED_ID = /^saved:(job-(?:id-)?[0-9a-f]{32}(?:-[0-9a-f]{1,16})?|batch-[0-9a-f]{32})$/;
+
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
 /** The same for a package with spaces in a file name, which those versions can't encode. */
@@ -45,7 +48,7 @@ const HASHED_TERMS = [
 
 /** What identifies the run of a job. */
 export type JobIdentity = {
-  /** The hash of the package and all terms, followed by what a release saved in its place. An `id` has to match one. */
+  /** The hash of the package and all terms, followed by the other form that saved runs have. An `id` has to match one. */
   readonly fingerprints: readonly [string, ...string[]];
   /** Without an `id`, the run's key starts with one of these. New runs use the first. */
   readonly keyPrefixes: readonly [string, ...string[]];
@@ -72,13 +75,13 @@ export function identifyJob(
   const fingerprints: [string, ...string[]] = [hash(terms, packageHash)];
   if (version !== hashed[name]) fingerprints.push(hash(terms, sha256(encodePackage(pkg))));
 
-  // The no-result fee follows gas too. Releases kept it in their keys.
+  // The no-result fee follows gas too. Some saved runs have it in their keys.
   const unpriced = hash({ ...withoutPrice(terms), calloutBps: HASHED_CALLOUT_BPS }, packageHash);
-  const released = terms.calloutBps === HASHED_CALLOUT_BPS ? [] : [hash(withoutPrice(terms), packageHash)];
+  const withFee = terms.calloutBps === HASHED_CALLOUT_BPS ? [] : [hash(withoutPrice(terms), packageHash)];
 
   return {
     fingerprints,
-    keyPrefixes: [toPrefix(unpriced), ...[...released, ...fingerprints].map(toPrefix)],
+    keyPrefixes: [toPrefix(unpriced), ...[...withFee, ...fingerprints].map(toPrefix)],
   };
 }
 
@@ -99,7 +102,8 @@ export function identifyBatch(
 }
 
 export function getBatchKey({ client }: JobClient, name: { id: string } | { fingerprint: string }): string {
-  return BATCH_PREFIX + hashJson([client.chainId, client.market.toLowerCase(), name]).slice(0, 32);
+  const saved = "id" in name ? parseSavedId(name.id, BATCH_PREFIX) : undefined;
+  return saved ?? BATCH_PREFIX + hashJson([client.chainId, client.market.toLowerCase(), name]).slice(0, 32);
 }
 
 /** What the index lists a run under, if a call would look for it at another key or prefix than its own. */
@@ -109,7 +113,21 @@ export function toAlias(key: string): string {
 
 /** Where the run with an idempotency key is stored. */
 export function getRunKey(client: JobClient, id: string): string {
-  return ID_PREFIX + hashForAccount(client, id);
+  return parseSavedId(id, RUN_PREFIX) ?? ID_PREFIX + hashForAccount(client, id);
+}
+
+/** The `id` with which a caller says that their call is the one that began a saved run. */
+export function toSavedId(key: string): string {
+  return `saved:${key}`;
+}
+
+export function isSavedId(id: string | undefined): boolean {
+  return id !== undefined && SAVED_ID.test(id);
+}
+
+function parseSavedId(id: string, prefix: string): string | undefined {
+  const key = SAVED_ID.exec(id)?.[1];
+  return key?.startsWith(prefix) ? key : undefined;
 }
 
 /** A short hash of a value, for this account on this market. */

@@ -2,10 +2,10 @@ import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../../internal/schemas.ts";
 import type { RunStore } from "../../internal/storage/run-store.ts";
-import { migrateRun } from "../../legacy/runs.ts";
 import { markClosed } from "../storage/run-index.ts";
 import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";
+import { readRunV1 } from "./read-run-v1.ts";
 import type { RunState } from "./state.ts";
 
 const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), {
@@ -105,7 +105,7 @@ export async function loadState(store: RunStore, key: string): Promise<RunState 
 /** Reads any version of a saved run. Undefined if it isn't a run with that key. */
 export function parseState(text: string, key: string): RunState | undefined {
   try {
-    const state = stateSchema.parse(migrateRun(JSON.parse(text)));
+    const state = stateSchema.parse(readRunV1(JSON.parse(text)));
     const isWhole = state.split !== undefined || state.parts[0]?.[0] !== undefined;
     return state.key === key && isWhole ? state : undefined;
   } catch {

@@ -1,12 +1,13 @@
 import { toPackage } from "../../internal/encode-files.ts";
 import type { JobClient } from "../client.ts";
-import { BATCH_PREFIX, getBatchKey, identifyBatch, toAlias } from "../engine/identity.ts";
+import { getBatchKey, identifyBatch, isSavedId, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
 import { isPython } from "../fallback.ts";
 import type { BatchDraft } from "../prepare/types.ts";
-import { hasUnhashedRun, listKeysOfCall } from "../storage/run-index.ts";
-import { getKeptPackage, matchRuns, type SavedRuns } from "./match-runs.ts";
+import { listKeysOfCall } from "../storage/run-index.ts";
+import { getKeptPackage, type Match, matchRuns, type SavedRuns } from "./match-runs.ts";
+import { savedIdUnknown, stopForUnhashedRuns } from "./unhashed-runs.ts";
 
 /** The warning for a batch that is found by its call, and not by its package. */
 export const CHANGED_READING: string =
@@ -14,18 +15,35 @@ export const CHANGED_READING: string =
   "requested then keep their results, which may be among the corrected results on the upgrade page. " +
   "To pay for all tasks again, use a new id or output folder.";
 
-/** Points a draft to its saved batch, which may have begun as another package. */
-export async function withSavedBatch(client: JobClient, draft: BatchDraft): Promise<BatchDraft> {
+/**
+ * Points a draft to its saved batch, which may have begun as another package.
+ *
+ * @throws FatalError `RUN_UNMATCHED`, `RUN_UNKNOWN`, `BATCH_CHANGED`
+ */
+export async function withSavedBatch(client: JobClient, draft: BatchDraft, signal?: AbortSignal): Promise<BatchDraft> {
   const current = toPackage(draft.package);
-  const { value: match } = await matchRuns({ ...draft, package: current }, openBatches(client, draft)).next();
-  if (match === undefined) return draft;
+  const { value: found } = await matchRuns({ ...draft, package: current }, openBatches(client, draft)).next();
+  const match = found ?? (await findNamedBatch(client, draft));
+  if (match === undefined) {
+    if (draft.id === undefined && draft.fingerprint === undefined) await stopForUnhashedRuns(client, "batch", signal);
+    return draft;
+  }
 
   const { run, pkg, isChanged, isPreviousVersion } = match;
   if (isChanged) draft.warn?.(CHANGED_READING);
 
   // All of a batch's tasks get the same interpreter, and the same version of a ready program.
-  const kept = isPreviousVersion ? pkg : getKeptPackage(match, current);
+  const kept = isPreviousVersion ? pkg : await getKeptPackage(match, current, draft.loadOnOtherPython);
   return { ...draft, fingerprint: run.fingerprint, package: kept ?? draft.package };
+}
+
+/** The batch without a call hash that the caller has named by its key. */
+async function findNamedBatch(client: JobClient, { id }: BatchDraft): Promise<Match<RunState> | undefined> {
+  if (id === undefined || !isSavedId(id)) return undefined;
+
+  const run = await loadState(client.runStore, getBatchKey(client, { id }));
+  if (run === undefined) throw savedIdUnknown();
+  return run.callHash === undefined ? { run, isChanged: true } : undefined;
 }
 
 function openBatches(client: JobClient, draft: BatchDraft): SavedRuns<RunState> {
@@ -45,9 +63,5 @@ function openBatches(client: JobClient, draft: BatchDraft): SavedRuns<RunState> 
       const runs = [...(await read([key])), ...(isPython(pkg) ? await readIndexed(toAlias(key)) : [])];
       return runs.filter((run) => run.fingerprint === fingerprint || run.moved?.fingerprint === fingerprint);
     },
-
-    // A batch that can't be read may be another call's, and mustn't stop this one.
-    hasUnhashed: async () =>
-      hasUnhashedRun(runStore, idKeys ?? (await runStore.keys(BATCH_PREFIX)), read).catch(() => true),
   };
 }

@@ -3,9 +3,8 @@ import { test } from "node:test";
 import type { Package } from "@quorate/core";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { memoryRunStore } from "../../internal/storage/run-store.ts";
-import { loadReleasedPackages } from "../../legacy/released-packages.ts";
 import { loadProgram } from "../../load/load-program.ts";
-import type { LoadOptions, ProgramSource } from "../../load/types.ts";
+import type { ProgramSource } from "../../load/types.ts";
 import { memoryKeyStore } from "../../requester/storage/key-store.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
@@ -17,19 +16,17 @@ import { adoptJob } from "../job-session.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { getIdentities, toDraft, toDraftBatch } from "../to-draft.ts";
 import { withSavedBatch } from "./find-batch.ts";
-import { findJobRuns, identifyDraft } from "./find-job.ts";
-import { getKeptPackage } from "./match-runs.ts";
+import { findJobRuns } from "./find-job.ts";
 
 const options = { token: testAddress(3), priceCeiling: 5n };
 
-/** Releases sent its third column, and today's loader doesn't. */
 const toSource = (row = "North;12;rent") => ({
   program: "totals",
   files: { "costs.csv": `group;amount;memo\n${row}\n` },
 });
 
-/** A store with the run that a release saved for a source. */
-async function setUp(source: ProgramSource = toSource(), callHash?: string) {
+/** A store with the run that a source made as another package. */
+async function setUp(source: ProgramSource = toSource()) {
   const account = { client: { chainId: 1, market: testAddress(1) }, contract: { address: testAddress(2) } };
   const client = { ...account, runStore: memoryRunStore(), keyStore: memoryKeyStore() } as JobClient;
 
@@ -41,13 +38,12 @@ async function setUp(source: ProgramSource = toSource(), callHash?: string) {
   const finds = async (pkg: Package, changes: object = {}) =>
     !(await findJobRuns(client, { ...toDraft(client, { package: pkg, options, ...changes }), ...changes }).next()).done;
 
-  const released = (await loadReleasedPackages(source, {})).at(-1) ?? assert.fail();
-  const { keyPrefixes, fingerprints } = identifyDraft(client, { package: released, options });
-  await save({ key: `${keyPrefixes[0]}0`, fingerprint: fingerprints[0], callHash });
-  return { client, released, save, finds };
+  const { callHash } = toDraft(client, { package: await loadProgram(source), options });
+  await save({ key: "job-0", fingerprint: "", callHash });
+  return { client, save, finds };
 }
 
-test("a loaded program and its shallow copies find the run that a release made of its source", async () => {
+test("a loaded program and its shallow copies find the run of its source", async () => {
   const { finds } = await setUp();
   const pkg = await loadProgram(toSource());
 
@@ -81,21 +77,11 @@ test("a source that changes during a prompt gets no hash", async () => {
   assert.partialDeepStrictEqual(getIdentities(pkg), { inputsHash: undefined });
 });
 
-test("the answers to prompts are part of a source, and nobody is asked twice", async (t) => {
+test("the answers to prompts are part of a source", async () => {
   const source = toSource("North;1,250;rent");
-  const { finds } = await setUp({ ...source, table: { decimal: "," } });
-  const ask = t.mock.fn(async () => ",");
-  const [comma, point] = [await loadProgram(source, { ask }), await loadProgram(source, { ask: async () => "." })];
-
-  assert.deepEqual([await finds(comma), await finds(point), ask.mock.callCount()], [true, false, 1]);
+  const comma = await loadProgram(source, { ask: async () => "," });
+  const point = await loadProgram(source, { ask: async () => "." });
   assert.notEqual(getIdentities(comma)?.inputsHash, getIdentities(point)?.inputsHash);
-});
-
-test("a release's run is found although a mapping was confirmed since", async () => {
-  const { finds } = await setUp();
-  const confirmMapping: LoadOptions["confirmMapping"] = async (_, review) =>
-    review.setFilter(review.proposal, "memo", ["rent"]);
-  assert.equal(await finds(await loadProgram(toSource(), { confirmMapping })), true);
 });
 
 test("a run with a call hash is found by that, whatever its package", async () => {
@@ -126,33 +112,13 @@ test("a run isn't found by a source that only differs in a Map, an inherited mem
   }
 });
 
-test("no earlier loader runs for a store whose runs all have a call hash", async () => {
-  const callHash = "0".repeat(32);
-  const { client, save, finds } = await setUp(toSource(), callHash);
-  await save({ key: "batch-other", fingerprint: "", callHash });
-
-  const draft = { package: await loadProgram(toSource()), options, tasks: [], loadEarlier: () => assert.fail() };
-  assert.equal(await finds(draft.package, draft), false);
-  assert.equal(await withSavedBatch(client, draft), draft);
-});
-
-test("a loaded program finds a release's batch, unless the caller has their own fingerprint", async () => {
-  const { client, released, save } = await setUp();
+test("a loaded program finds its source's batch, unless the caller has their own fingerprint", async () => {
+  const { client, save } = await setUp();
   const batch = { package: await loadProgram(toSource()), options, tasks: [{ args: [] }] };
-  const identity = identifyBatch(client, { ...batch, package: released });
+  const identity = identifyBatch(client, { ...batch, package: await loadProgram(toSource("East;3;tea")) });
   const find = async (fingerprint?: string) =>
     (await withSavedBatch(client, toDraftBatch(client, { ...batch, fingerprint }))).fingerprint;
 
-  await save(identity);
-  assert.equal(await find(), identity.fingerprint);
-
   await save({ ...identity, callHash: toDraftBatch(client, batch).callHash });
-  assert.equal(await find("own"), "own");
-});
-
-test("a batch keeps a superseded package, unless its preview moved it to another interpreter", async () => {
-  const { manifest, files } = await loadProgram(toSource());
-  const pkg = { manifest, files, isSuperseded: true };
-  const keep = (interpreter?: string) => getKeptPackage({ run: { key: "", interpreter }, pkg, isChanged: true }, pkg);
-  assert.deepEqual([keep(), keep("python-3.13.5.wasm")], [{ manifest, files }, undefined]);
+  assert.deepEqual([await find(), await find("own")], [identity.fingerprint, "own"]);
 });

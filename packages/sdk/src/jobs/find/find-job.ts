@@ -2,7 +2,7 @@ import type { Package } from "@quorate/core";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
-import { getRunKey, hasIdentity, identifyJob, type JobIdentity, toAlias } from "../engine/identity.ts";
+import { getRunKey, hasIdentity, identifyJob, isSavedId, type JobIdentity, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
 import { isPython } from "../fallback.ts";
@@ -11,7 +11,7 @@ import { withGivenPrice } from "../prepare/price.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
-import { hasUnhashedRun, listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
+import { listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
 import { type Identities, type Match, matchRuns } from "./match-runs.ts";
 
 /** For a difference that no single term explains. */
@@ -24,20 +24,12 @@ export const OTHER_WORK = "another program, other data or other terms";
  */
 export async function* findJobRuns(client: JobClient, call: JobCall & Identities): AsyncGenerator<Match<RunState>> {
   const { runStore } = client;
-  // An earlier release's package has that release's default limits.
-  const withPackage = (pkg: Package): PackagedDraft => ({
-    ...call,
-    package: pkg,
-    autoLimits: pkg.manifest === call.package?.manifest ? call.autoLimits : undefined,
-  });
+  const withPackage = (pkg: Package): PackagedDraft => ({ ...call, package: pkg });
 
   if (call.id === undefined) {
-    const readAny = (keys: readonly string[]): Promise<RunState[]> =>
-      readOpenRuns(client, keys, { skipsDamaged: true });
     return yield* matchRuns(call, {
       findByCall: (callHash) => findOpenByCall(client, callHash),
       findByPackage: (pkg) => findOpenByPackage(client, withPackage(pkg)),
-      hasUnhashed: async () => hasUnhashedRun(runStore, await listUnclosedKeys(runStore), readAny),
     });
   }
 
@@ -49,8 +41,9 @@ export async function* findJobRuns(client: JobClient, call: JobCall & Identities
   yield* matchRuns(call, {
     findByCall: async (callHash) => (callHash === saved.callHash && isPriceAllowed ? [saved] : []),
     findByPackage: async (pkg) => ((await findDifference(client, saved, withPackage(pkg))) ? [] : [saved]),
-    hasUnhashed: async () => saved.callHash === undefined,
   });
+
+  if (isSavedId(call.id) && saved.callHash === undefined) yield { run: saved, isChanged: true };
 }
 
 async function findOpenByCall(client: JobClient, callHash: string): Promise<RunState[]> {

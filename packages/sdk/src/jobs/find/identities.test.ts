@@ -9,7 +9,7 @@ import { CALL_HASH, DRAFT, OTHER_PACKAGE, setUpRuns } from "../../testing/saved-
 import { scriptPackage } from "../../testing/script-package.ts";
 import { JOB } from "../../testing/unpaid-jobs.ts";
 import type { JobClient } from "../client.ts";
-import { getRunKey, identifyBatch, toAlias } from "../engine/identity.ts";
+import { getRunKey, identifyBatch, toAlias, toSavedId } from "../engine/identity.ts";
 import { withLimits } from "../fit-limits.ts";
 import type { BatchDraft, PackagedDraft } from "../prepare/types.ts";
 import { hashBatchCall, hashJobCall } from "./call-hash.ts";
@@ -81,20 +81,16 @@ test("a damaged run stops its own call, and no other", async () => {
   await client.runStore.put((await save()).key, "{}");
 
   await assertCode(finds(client, DRAFT), "RUN_DAMAGED");
-  assert.equal(await finds(client, { ...other, loadEarlier: async () => [] }), false);
+  assert.equal(await finds(client, other), false);
 });
 
-test("limits that were chosen automatically don't count, but only in today's package", async () => {
+test("limits that were chosen automatically don't count", async () => {
   const { client, save } = await setUpRuns();
   const autoLimits = DRAFT.package.manifest.limits;
   await save();
 
   const sized = withLimits(DRAFT.package, { fuel: 7 });
   assert.equal(await finds(client, { ...DRAFT, package: sized, autoLimits }), true);
-  assert.equal(
-    await finds(client, { ...other, autoLimits: { fuel: 7 }, loadEarlier: async () => [DRAFT.package] }),
-    true,
-  );
 });
 
 test("a run that moved to a newer Python is found by a call that asks for it, until it's replaced", async () => {
@@ -119,14 +115,19 @@ test("with an id, a call's hash finds its run at the same price limit or a highe
   const findsAt = (price: bigint) => finds(client, withTerms({ priceCeiling: price }, call));
   assert.deepEqual(await Promise.all([-1n, 0n, 1n].map((more) => findsAt(priceCeiling + more))), [false, true, true]);
 
-  const loadEarlier = () => assert.fail("A run with a call hash needs no earlier loader.");
-  assert.equal(await finds(client, { ...call, callHash: OTHER_HASH, loadEarlier }), false);
+  assert.equal(await finds(client, { ...call, callHash: OTHER_HASH }), false);
 });
 
-test("with an id, a release's run is found by what that release loaded", async () => {
+test("a run without a call hash is found by its saved id, whatever the call loads", async () => {
   const { client, save } = await setUpRuns();
-  await save({ key: getRunKey(client, "May") });
-  assert.equal(await finds(client, { ...other, id: "May", loadEarlier: async () => [DRAFT.package] }), true);
+  const id = toSavedId((await save({ key: getRunKey(client, "May") })).key);
+  assert.deepEqual(
+    [await finds(client, { ...other, id: "May" }), await finds(client, { ...other, id })],
+    [false, true],
+  );
+
+  await save({ key: getRunKey(client, "May"), callHash: CALL_HASH });
+  assert.equal(await finds(client, { ...other, id }), false);
 });
 
 test("says how a call differs from the run with its id", async () => {
@@ -194,11 +195,13 @@ test("a batch that moved to a newer Python is found by a call that asks for it",
   assert.deepEqual(await find(newer), [fingerprint, newer.package]);
 });
 
-test("a damaged batch doesn't hide a release's batch from its call", async () => {
-  const { client, saveBatch, find } = await setUpBatches();
-  await client.runStore.put("batch-0", "{}");
-  const { fingerprint } = await saveBatch(BATCH);
+test("a batch without a call hash is found by its saved id, and no new batch gets such an id", async () => {
+  const { saveBatch, find } = await setUpBatches();
+  const { key, fingerprint } = await saveBatch(BATCH);
+  const changed = { ...BATCH, package: OTHER_PACKAGE, id: toSavedId(key) };
+  assert.deepEqual(await find(changed), [fingerprint, OTHER_PACKAGE, CHANGED_READING]);
 
-  const [found] = await find({ ...BATCH, package: OTHER_PACKAGE, loadEarlier: async () => [DRAFT.package] });
-  assert.equal(found, fingerprint);
+  await saveBatch(BATCH, { callHash: CALL_HASH });
+  assert.deepEqual(await find(changed), [undefined, OTHER_PACKAGE]);
+  await assertCode(find({ ...changed, id: toSavedId(`batch-${OTHER_HASH}`) }), "RUN_UNKNOWN");
 });

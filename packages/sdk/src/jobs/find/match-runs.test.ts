@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Package } from "@quorate/core";
+import { assertCode } from "@quorate/testkit";
 import { scriptPackage } from "../../testing/script-package.ts";
 import { getKeptPackage, type Identities, matchRuns } from "./match-runs.ts";
 
-const [today, earlier, unknown] = ["1", "2", "3"].map(scriptPackage) as [Package, Package, Package];
+const [loaded, other] = ["1", "2"].map(scriptPackage) as [Package, Package];
 const RUNS = [
-  { key: "same package", pkg: today, callHash: "other" },
-  { key: "own", pkg: today, callHash: "own" },
-  { key: "own, by an earlier loader", pkg: earlier, callHash: "own" },
-  { key: "own, by no loader", pkg: unknown, callHash: "own" },
-  { key: "a release's", pkg: earlier, callHash: undefined },
-  { key: "another call's", pkg: earlier, callHash: "other" },
+  { key: "same package", pkg: loaded, callHash: "other" },
+  { key: "same package, no hash", pkg: loaded, callHash: undefined },
+  { key: "own", pkg: loaded, callHash: "own" },
+  { key: "own, as another package", pkg: other, callHash: "own" },
+  { key: "no hash", pkg: other, callHash: undefined },
+  { key: "another call's", pkg: other, callHash: "other" },
 ];
 
-async function listMatches(call: Identities, hasUnhashed = true) {
+async function listMatches(call: Identities) {
   const found = matchRuns(call, {
     findByCall: async (hash) => RUNS.filter(({ callHash }) => callHash === hash),
     findByPackage: async (wanted) => RUNS.filter(({ pkg }) => pkg.files === wanted.files),
-    hasUnhashed: async () => hasUnhashed,
   });
 
   const matches = [];
@@ -26,13 +26,12 @@ async function listMatches(call: Identities, hasUnhashed = true) {
   return matches;
 }
 
-test("a call's own runs come first, then those with its package, then a release's", async () => {
-  assert.deepEqual(await listMatches({ callHash: "own", package: today, loadEarlier: async () => [earlier] }), [
-    ["own", today, false],
-    ["own, by an earlier loader", earlier, true],
-    ["own, by no loader", undefined, true],
-    ["same package", today, false],
-    ["a release's", earlier, true],
+test("a call's own runs come first, and then those with its package", async () => {
+  assert.deepEqual(await listMatches({ callHash: "own", package: loaded }), [
+    ["own", loaded, false],
+    ["own, as another package", undefined, true],
+    ["same package", loaded, false],
+    ["same package, no hash", loaded, false],
   ]);
 });
 
@@ -40,16 +39,19 @@ test("a call without a hash doesn't own the runs that have none", async () => {
   assert.deepEqual(await listMatches({}), []);
 });
 
-test("an earlier loader's failure only stops a call that may have a release's run", async () => {
-  const call = { callHash: "own", loadEarlier: () => Promise.reject(new RangeError()) };
+test("a batch whose package has changed keeps the Python that it began on, or stops", async () => {
+  const [older, newer] = ["python-3.11.2.wasm", "python-3.13.5.wasm"].map((program) => ({
+    manifest: { ...loaded.manifest, program, shared: { [program]: { cid: "", bytes: 1 } } },
+    files: loaded.files,
+  })) as [Package, Package];
+  const keep = (interpreter: string | undefined, current: Package, offered?: Package, isChanged = true) =>
+    getKeptPackage({ run: { interpreter }, isChanged }, current, offered && (async () => offered));
 
-  assert.equal((await listMatches(call, false)).length, 3);
-  await assert.rejects(listMatches(call, true), RangeError);
-});
+  assert.deepEqual(await keep(undefined, newer, older), older);
+  assert.deepEqual(await keep(newer.manifest.program, older, newer), newer);
+  await assertCode(keep(undefined, newer), "BATCH_CHANGED");
 
-test("a batch keeps its package only if today's starts another interpreter", () => {
-  const older = { ...today, manifest: { ...today.manifest, program: "older.wasm" } };
-  const keep = (pkg?: Package) => getKeptPackage({ run: { key: "" }, pkg, isChanged: true }, today);
-
-  assert.deepEqual([keep(older), keep(earlier), keep()], [older, undefined, undefined]);
+  assert.equal(await keep(undefined, newer, older, false), undefined);
+  assert.equal(await keep(undefined, older, newer), undefined);
+  assert.equal(await keep(newer.manifest.program, older, older), undefined);
 });

@@ -1,4 +1,4 @@
-import type { Hex, Package } from "@quorate/core/internal";
+import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { DrawSeedParameters } from "../../draws/draw-seed.ts";
 import type { PlannedJob, TermsComparison } from "../../requester/request/compare-terms.ts";
@@ -49,6 +49,8 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly localRun?: boolean | undefined;
     /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
     readonly maxPerJob?: number | undefined;
+    /** See `getKeptPackage`. */
+    readonly loadOnOtherPython?: (() => Promise<Package | undefined>) | undefined;
   };
 
 /** How a draw gets its seed. */
@@ -85,8 +87,6 @@ export type PrepareHooks = {
   /** The last step before a new run's first transaction. */
   readonly confirmPlan?: (plan: RunPlan, providers: TermsComparison) => void | Promise<void>;
   readonly onSeed?: (source: string, pkg: Package) => void;
-  /** Finds a paid job that a release without a run store left unfinished. */
-  readonly findEarlierJob?: (pkg: Package) => Promise<Hex | undefined>;
 };
 
 /** Runs a package with the limits that it needs. */

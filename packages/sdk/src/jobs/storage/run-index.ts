@@ -12,9 +12,7 @@ export const ID_PREFIX = "job-id-";
 
 const CALL_PREFIX = "call-";
 const CLOSED_PREFIX = "closed-";
-
-/** A lookup reads this many runs at most. Those that have ended get marked, so a large store is cleared bit by bit. */
-const MAX_READS = 16;
+const KNOWN_PREFIX = "known-";
 
 /** The value of a record whose key says everything. */
 const MARKER = JSON.stringify({ version: 1 });
@@ -32,7 +30,7 @@ export async function unindexJob(store: RunStore, jobId: Hex): Promise<void> {
   await store.delete(toJobEntry(jobId));
 }
 
-/** The key of a job's run. Undefined if the index doesn't tell, as for the jobs of releases up to 0.4.0. */
+/** The key of a job's run. Undefined if the index doesn't tell: some stored jobs have no entry. */
 export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string | undefined> {
   const text = /^0x[0-9a-f]{64}$/i.test(jobId) ? await store.get(toJobEntry(jobId)) : undefined;
   try {
@@ -42,9 +40,15 @@ export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string 
   }
 }
 
-/** Saves which call started a run or batch that has no idempotency key. */
+/** Saves which call started a run or batch that has no idempotency key, or that its caller knows of it. */
 export async function indexCall(store: RunStore, run: Indexed): Promise<void> {
   for (const entry of toCallEntries(run)) await store.put(entry, MARKER);
+  if (run.callHash === undefined) await markKnown(store, run.key);
+}
+
+/** Saves that a run needn't stop any call for lack of a call hash. */
+export async function markKnown(store: RunStore, key: string): Promise<void> {
+  await store.put(KNOWN_PREFIX + key, MARKER);
 }
 
 /** The keys of the runs or batches that a call started. */
@@ -59,6 +63,7 @@ export async function markClosed(store: RunStore, run: Indexed): Promise<void> {
 
   await store.put(CLOSED_PREFIX + run.key, MARKER);
   for (const entry of toCallEntries(run)) await store.delete(entry);
+  if (run.callHash === undefined) await store.delete(KNOWN_PREFIX + run.key);
 }
 
 /** The keys of the runs without an idempotency key that aren't marked as closed. */
@@ -70,17 +75,13 @@ export async function listUnclosedKeys(store: RunStore, prefix: string = RUN_PRE
   return keys.filter((key) => !closed.has(CLOSED_PREFIX + key));
 }
 
-/** Whether one of these keys may hold a run without a call hash. */
-export async function hasUnhashedRun(
-  store: RunStore,
-  keys: readonly string[],
-  read: (keys: readonly string[]) => Promise<readonly Indexed[]>,
-): Promise<boolean> {
-  const indexed = new Set((await store.keys(CALL_PREFIX)).map((entry) => entry.replace(/^call-\w+-/, "")));
-  const others = keys.filter((key) => !indexed.has(key));
+/** Those of these keys that are neither indexed by their call nor marked as known. */
+export async function listUnknownKeys(store: RunStore, keys: readonly string[]): Promise<string[]> {
+  if (keys.length === 0) return [];
 
-  const runs = await read(others.slice(0, MAX_READS));
-  return others.length > MAX_READS || runs.some((run) => run.callHash === undefined);
+  const entries = [...(await store.keys(CALL_PREFIX)), ...(await store.keys(KNOWN_PREFIX))];
+  const known = new Set(entries.map((entry) => entry.replace(/^(?:call-\w+|known)-/, "")));
+  return keys.filter((key) => !known.has(key));
 }
 
 function isRunWithoutId(key: string): boolean {

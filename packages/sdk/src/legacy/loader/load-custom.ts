@@ -14,19 +14,19 @@ import { packageFiles } from "./package-files.ts";
 import { type ScriptTrial, tryScript } from "./try-script.ts";
 
 type LoadedCustom = LoadedProgram & {
-  /** The package before any trial on another Python, if that changed it. 0.5.0 stored its runs under this one. */
+  /** The package before any trial on another Python, if that changed it. A saved batch may have begun as this one. */
   readonly superseded?: Package;
 };
 
 /** Makes the package of a script or a WebAssembly module, with its data under the names that it opens. */
 export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedCustom> {
-  const { released, keepsInterpreter, spelling } = context;
+  const { keepsInterpreter, spelling } = context;
   const { pkg, own, paths, givenNames, spacedNames } = await packageFiles(source, context);
   const converted = await convertTables(pkg, source, context);
 
   const layout = getLayout(own, paths, context);
   rememberLayout(own, layout);
-  const lostPaths = released === undefined ? findLostPaths(own, layout, spelling) : [];
+  const lostPaths = findLostPaths(own, layout, spelling);
 
   const applyNames = (kept: SpacedNames, isGuess: boolean): LoadedProgram => {
     const notes = [...givenNames].flatMap(([name, given]) => {
@@ -35,7 +35,6 @@ export async function loadCustom(source: ProgramSource, context: LoadContext): P
     });
     return withNotes(renameConverted(converted, kept), [...lostPaths, ...notes]);
   };
-  if (released !== undefined) return applyNames(released.keepSpaces(pkg, spacedNames), false);
 
   const fallback = isPython(converted) ? await loadFallback(converted, source.runtime, spelling) : undefined;
   const { kept, keptAtFirst, isGuess, needsMove, recall } = await tryConverted(

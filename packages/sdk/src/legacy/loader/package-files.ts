@@ -62,7 +62,7 @@ async function loadInterpreter(
   { program, runtime }: ProgramSource,
   programName: string,
   files: LoadedProgram["files"],
-  { spelling, released }: LoadContext,
+  { spelling }: LoadContext,
 ): Promise<Pick<Runtimes, "interpretedBy"> & { readonly interpreter: Awaited<ReturnType<Runtimes["loadRuntime"]>> }> {
   const first = /\.[cm]?ts$/.test(program)
     ? `Bundle it first: quorate package build ${shellWord(program)}`
@@ -80,13 +80,8 @@ async function loadInterpreter(
 
   const { chooseRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
   const wanted = runtime ?? runtimeOf(program)?.name ?? "";
-  // Releases had one version of Python, whatever a script's header said.
-  const isReleasedPython = released !== undefined && /^python\D*$/.test(wanted);
-  const found = chooseRuntime(programName, files, isReleasedPython ? "python-3.11" : wanted);
-  if (found !== undefined) {
-    const name = released?.hasBackports === false ? (found.extends ?? found.name) : found.name;
-    return { interpretedBy, interpreter: await loadRuntime(name, cacheFolder()) };
-  }
+  const found = chooseRuntime(programName, files, wanted);
+  if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
 
   const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "python-3.11", "python-3.13", "js or wasi"].join(", ")}`;
   throw new FatalError(

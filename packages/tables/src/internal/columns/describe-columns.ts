@@ -1,10 +1,9 @@
-import { wasLabel } from "../../legacy/index.ts";
 import type { Cells } from "../../read-table.ts";
 import { classifyCell, isValue, type Shape, splitWords } from "../cells/cell-shapes.ts";
 import { holdsLabels } from "./labels.ts";
 
 /** A column of the file. */
-export type Column = Pick<Cells, "release"> & {
+export type Column = {
   readonly name: string;
   /** As written in the file, so it may not be unique. */
   readonly heading: string;
@@ -23,7 +22,7 @@ const MONTH_OR_QUARTER = /^(?:19|20)\d\d[-/ ]?(?:0[1-9]|1[0-2]|Q[1-4])$/i;
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
 /** Samples each column of a table. */
-export function describeColumns({ columns, rows, source, release }: Cells): readonly Column[] {
+export function describeColumns({ columns, rows, source }: Cells): readonly Column[] {
   return columns.map((name, n) => {
     const cells: string[] = [];
     for (const row of rows) {
@@ -39,13 +38,13 @@ export function describeColumns({ columns, rows, source, release }: Cells): read
       (shape) => isValue(shape) && shapes.filter((other) => other === shape).length >= shapes.length / 2,
     );
     const shape = cells.length === 0 ? "empty" : (most ?? "name");
-    return { name, heading: source.names[n] ?? "", cells, shape, release };
+    return { name, heading: source.names[n] ?? "", cells, shape };
   });
 }
 
 /** Whether a column's numbers aren't meant to be summed. */
-export function isLabel({ heading, cells, release }: Column): boolean {
-  return release === undefined ? holdsLabels(heading, cells) : wasLabel(release, heading, cells);
+export function isLabel({ heading, cells }: Column): boolean {
+  return holdsLabels(heading, cells);
 }
 
 /** Whether a column only counts the rows from 0 or 1, as a rank or an index does. */

@@ -45,7 +45,7 @@ export function mayIdentifyRows(column: Column, name: string, free: readonly Col
   if (mentions(column, name) || !hasIntegers(column)) return false;
 
   const hasTimestamps = column.cells.length > 1 && column.cells.every((cell) => TIMESTAMP.test(cell));
-  if (hasTimestamps && column.release !== "0.3.0") return true;
+  if (hasTimestamps) return true;
 
   const later = free.slice(free.indexOf(column) + 1);
   return hasRowNumbers(column, MIN_COUNTED_ROWS) || later.some(hasQuantities);

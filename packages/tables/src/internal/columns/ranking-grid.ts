@@ -44,7 +44,7 @@ export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRankin
   if (grid === undefined) return undefined;
 
   const names = grid.map(({ name }) => name);
-  const others = table.release === "0.3.0" ? [] : columns.filter(({ name }) => !names.includes(name));
+  const others = columns.filter(({ name }) => !names.includes(name));
   const missing = others.find(({ name }) => fillsGaps(table, names, name));
   const ranking: Ranking = {
     layout: "ranks",
@@ -189,7 +189,7 @@ function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefi
   // Whatever its heading, a column of ranks is no ID: ranks repeat, or are words, and stay small.
   const isRanked = (column: Column): boolean =>
     hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column]));
-  const isId = (column: Column): boolean => isLabel(column) && (column.release === "0.3.0" || !isRanked(column));
+  const isId = (column: Column): boolean => isLabel(column) && !isRanked(column);
   const named = all.filter((column) => !isId(column) && !NOT_A_CANDIDATE.test(column.heading));
   // Most voters may have passed over a candidate.
   const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;

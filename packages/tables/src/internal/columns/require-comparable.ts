@@ -29,7 +29,7 @@ const DIRECTIONS: readonly RegExp[] = [
  *
  * @throws TableProblem
  */
-export function requireComparable({ columns, rows, release }: Cells, used: readonly UsedColumn[]): void {
+export function requireComparable({ columns, rows }: Cells, used: readonly UsedColumn[]): void {
   const cellsOf = (column: string): readonly string[] => {
     const place = columns.indexOf(column);
     return rows.map(({ cells }) => cells[place]?.trim() ?? "");
@@ -95,7 +95,7 @@ export function requireComparable({ columns, rows, release }: Cells, used: reado
     const isAll = (test: (cell: string) => boolean): boolean => cells.every((cell) => cell === "" || test(cell));
     const hasUnits = isAll(isMoney) || (!isConverted && hasTokens(column, cells));
     // Among token addresses, an empty cell stands for the chain's own coin.
-    const blank = hasUnits && release !== "0.3.0" && cells.some((cell) => cell.startsWith("0x")) ? "native" : "";
+    const blank = hasUnits && cells.some((cell) => cell.startsWith("0x")) ? "native" : "";
     const currencies = hasUnits ? findConflict(cells.map((cell) => cell || blank)) : undefined;
     if (currencies !== undefined)
       throw new TableProblem(

@@ -4,7 +4,7 @@ import { encodePackage, type Package, utf8 } from "@quorate/core/internal";
 import { findRuntime, interpretedBy, type Runtime } from "@quorate/runtimes/internal";
 import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
-import { toLegacyPackage } from "./legacy-package.ts";
+import { toHashedPackage } from "./hashed-package.ts";
 
 function build(runtime: Runtime, version: string, source: string): Package {
   const manifest = buildManifest({ engine: { name: "wasi-p1", version }, program: "script", args: ["x"] });
@@ -13,11 +13,11 @@ function build(runtime: Runtime, version: string, source: string): Package {
 }
 
 for (const name of ["python", "python-pandas", "lua"]) {
-  test(`recognizes a ${name} run that was interrupted before an upgrade, unless the script changed`, () => {
+  test(`a ${name} package is hashed without its versions, but with its script`, () => {
     const runtime = findRuntime(name) as Runtime;
-    const before = encodePackage(build({ ...runtime, ...runtime.earlier?.[0] }, "1.2.0", "1"));
+    const before = encodePackage(toHashedPackage(build({ ...runtime, ...runtime.earlier?.[0] }, "1.2.0", "1")));
     const now = (source: string) =>
-      encodePackage(toLegacyPackage(build(runtime, newestEngine("wasi-p1").version, source)));
+      encodePackage(toHashedPackage(build(runtime, newestEngine("wasi-p1").version, source)));
     assert.deepEqual(now("1"), before);
     assert.notDeepEqual(now("2"), before);
   });

@@ -2,18 +2,17 @@ import type { Package } from "@quorate/core";
 import { programHashOf } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { MarketClient } from "../client/market-client.ts";
-import { getBeacons } from "../draws/beacons.ts";
-import { type DrawSeedParameters, getDrawId } from "../draws/draw-seed.ts";
-import { findNotedProgram } from "../draws/fix-draw.ts";
-import { getDrawDigest, readCommitment } from "../draws/registry.ts";
-import { getSeedSettings } from "../draws/seed-placeholders.ts";
-import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import { toPreviousVersion } from "./previous-version.ts";
+import { toPreviousVersion } from "../programs/previous-version.ts";
+import { getBeacons } from "./beacons.ts";
+import { type DrawSeedParameters, getDrawId } from "./draw-seed.ts";
+import { findNotedProgram } from "./fix-draw.ts";
+import { getDrawDigest, readCommitment } from "./registry.ts";
+import { getSeedSettings } from "./seed-placeholders.ts";
+import { toFixedDraw } from "./to-fixed-draw.ts";
 
 /**
- * Finds a draw that the account locked before an update, with the program's previous version. Only that version can
- * finish it.
+ * Finds a draw that the account locked with the program's previous version. Only that version can finish it.
  *
  * @param pkg The draw's dry run.
  * @returns The same dry run with that version, if there is such a draw.
@@ -27,22 +26,13 @@ export async function findLockedPackage(
   return previous && (await isLockedAs(client, previous, { name, label })) ? previous : undefined;
 }
 
-/**
- * Finds a draw that a release locked with another copy of the list. Today's copy would be refused under its name, and
- * be drawn again without one.
- */
-export async function findLockedCopy(
+/** Whether the account locked a draw with this list, for this version of its program or the previous one. */
+export async function isListLocked(
   client: MarketClient,
-  current: Package,
-  earlier: readonly Package[],
+  pkg: Package,
   draw: Pick<DrawSeedParameters, "name" | "label">,
-): Promise<Package | undefined> {
-  const others = new Map(earlier.map((pkg) => [toFixedDraw(pkg, []).list, pkg]));
-  others.delete(toFixedDraw(current, []).list);
-
-  for (const pkg of others.values())
-    if ((await isLockedAs(client, pkg, draw)) || (await findLockedPackage(client, pkg, draw))) return pkg;
-  return undefined;
+): Promise<boolean> {
+  return (await isLockedAs(client, pkg, draw)) || (await findLockedPackage(client, pkg, draw)) !== undefined;
 }
 
 /** Whether the account locked a draw with this list and program. */
@@ -62,7 +52,7 @@ async function isLockedAs(
 }
 
 /**
- * Finds the older version of a ready program that a list was locked with, by any release.
+ * Finds the older version of a ready program that a list was locked with.
  *
  * @returns `name@version`, if `program` names no version.
  */

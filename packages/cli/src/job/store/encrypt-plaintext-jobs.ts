@@ -1,9 +1,9 @@
 import { systemClock, unixSeconds } from "@quorate/core/internal";
-import type { Context } from "../framework/context.ts";
-import { jobStore } from "../job/store/job-stores.ts";
+import type { Context } from "../../framework/context.ts";
+import { jobStore } from "./job-stores.ts";
 
-/** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
-export async function encryptLegacyJobs(context: Context): Promise<void> {
+/** Now that the key is unlocked, encrypts the job files that are stored in plaintext. */
+export async function encryptPlaintextJobs(context: Context): Promise<void> {
   try {
     await jobStore(context).seal(context.address(), unixSeconds(systemClock));
   } catch (error) {

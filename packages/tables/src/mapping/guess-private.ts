@@ -1,7 +1,7 @@
-// How 0.5.0 chose which filters to send. Mappings that don't say and `where` rely on it, so never change it.
+// Decides for `where`, and for a saved mapping without `public`. Announced hashes depend on it, so never change it.
 import { normalizeName } from "@quorate/programs/internal";
 import { classifyCell, isPersonHeading } from "../internal/cells/cell-shapes.ts";
-import type { TableMapping } from "../mapping/types.ts";
+import type { TableMapping } from "./types.ts";
 
 const MAX_CATEGORIES = 12;
 /** Whoever keeps more values is more likely to be leaving someone out than to be choosing a status. */

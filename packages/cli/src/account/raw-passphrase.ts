@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { KeyAccount } from "@quorate/service/internal";
-import { loadKeystore } from "../account/keystores.ts";
+import { loadKeystore } from "./keystores.ts";
 
 /**
- * Unlocks a key file from the first release, which read a passphrase file always as UTF-8, and including any byte order
- * mark. Keys that it created from such a file open with nothing else.
+ * Unlocks a key with a passphrase file that is read as UTF-8 whatever its encoding, including any byte order mark. Some
+ * stored keys were encrypted with that reading, and open with nothing else.
  */
-export async function unlockLegacyKey(
+export async function unlockWithRawPassphrase(
   file: string,
   passphraseFile: string,
 ): Promise<{ readonly account: KeyAccount; readonly passphrase: string }> {

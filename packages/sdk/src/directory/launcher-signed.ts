@@ -1,11 +1,11 @@
-// Until a market is listed on its chain, as those of 0.3.0 aren't, its launcher signs the news and servers pass it on.
+// Until a market is listed on its chain, its launcher signs the news and servers pass it on.
 
 import { parseNetworkFile } from "../client/network.ts";
-import { hasUnsafeKeys } from "../directory/amendments.ts";
-import { isAuthentic } from "../directory/deployment.ts";
-import { addVerified, type Deployment, type Directory, listMembers } from "../directory/directory.ts";
-import { fetchDirectory, REFRESH_TIMEOUT_MS } from "../directory/fetch-directory.ts";
-import { formatLink } from "../directory/link.ts";
+import { hasUnsafeKeys } from "./amendments.ts";
+import { isAuthentic } from "./deployment.ts";
+import { addVerified, type Deployment, type Directory, listMembers } from "./directory.ts";
+import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
+import { formatLink } from "./link.ts";
 
 /** The deployment that a server hands out, unverified. */
 export type Served = { readonly server: string; readonly deployment: Deployment };

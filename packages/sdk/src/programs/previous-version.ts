@@ -2,20 +2,20 @@ import { type Package, programHashOf, utf8 } from "@quorate/core/internal";
 import { findProgram, programOfHash } from "@quorate/programs";
 import { concatBytes } from "viem";
 
-/** What the bare name of a ready program meant in 0.2.0, the first release that saved runs and registered draws. */
+/** The other version that a saved run or a locked draw may have for a ready program's bare name. */
 const PREVIOUS_VERSIONS: Readonly<Record<string, string>> = {
   "draw@1.2": "draw@1.1",
   "reward-root@1.2": "reward-root@1.1",
   "totals@1.2": "totals@1.1",
 };
 
-/** How a copy for `totals` starts if its groups are currencies, and how it started before version 1.2. */
+/** How a copy for `totals` starts if its groups are currencies, and how it starts for version 1.1. */
 const CURRENCY_HEADING = utf8("currency,amount\n");
 const GROUP_HEADING = utf8("group,amount\n");
 
 /**
- * Returns the package that the same call made before an update, so that what it started is finished instead of paid
- * for again. Undefined unless the package runs a ready program that has changed since.
+ * Returns the same package with its ready program's previous version, so that what began with that one is finished
+ * instead of paid for again. Undefined if there's none.
  */
 export async function toPreviousVersion(pkg: Package): Promise<Package | undefined> {
   const { manifest, files } = pkg;

@@ -1,5 +1,5 @@
-/** Version 1 had one format for jobs and another for batches. The result is validated afterward. */
-export function migrateRun(saved: Record<string, unknown>): unknown {
+/** Converts a run of version 1, which has one shape for jobs and another for batches. It validates nothing. */
+export function readRunV1(saved: Record<string, unknown>): unknown {
   if (saved.version !== 1) return saved;
   const { attempts, token, taskCount, perJob, leftOut, lostEarlier, isFinished, ...common } = saved;
 

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isQuorateError } from "@quorate/core";
+import { testAddress, testHash } from "@quorate/testkit";
+import { CALL_HASH, DRAFT, OTHER_PACKAGE, setUpRuns } from "../../testing/saved-runs.ts";
+import { JOB, OTHER_JOB, Phase } from "../../testing/unpaid-jobs.ts";
+import { claimNewRun } from "../engine/claim.ts";
+import { getBatchKey, getRunKey, toSavedId } from "../engine/identity.ts";
+import type { RunState } from "../engine/state.ts";
+import { indexCall } from "../storage/run-index.ts";
+import { stopForUnhashedRuns } from "./unhashed-runs.ts";
+
+const HOUR_MS = 3_600_000;
+const fingerprint = "f".repeat(64);
+
+/** Its runs have no entry in the index, and the first job is paid for. */
+async function setUp() {
+  const runs = await setUpRuns();
+  const { client, phases } = runs;
+  const { runStore } = client;
+  phases.set(JOB.jobId, Phase.Open);
+  const requester = JOB.record.request.requester;
+  const own = { ...client, contract: { address: requester } } as typeof client;
+
+  const save = async (changes: Parameters<typeof runs.save>[0] = {}): Promise<RunState> => {
+    const run = await runs.save(changes);
+    for (const key of [...(await runStore.keys("known-")), ...(await runStore.keys("call-"))])
+      if (key.endsWith(run.key)) await runStore.delete(key);
+    return run;
+  };
+  const saveBatch = (changes: Partial<RunState> = {}) =>
+    save({
+      key: getBatchKey(client, { fingerprint: changes.fingerprint ?? fingerprint }),
+      fingerprint,
+      split: { token: testAddress(3), taskCount: 2, perJob: 1, leftOut: {}, lostEarlier: 0n },
+      ...changes,
+    });
+
+  /** The IDs that the stop names. */
+  const stop = (kind: "job" | "batch", caller = own, signal?: AbortSignal) =>
+    stopForUnhashedRuns(caller, kind, signal).catch((error: unknown) => {
+      if (!isQuorateError(error, "RUN_UNMATCHED")) throw error;
+      const ids = String(error.details?.ids);
+      for (const id of ids.split(" ")) assert.ok(error.message.includes(`id: "${id}"`));
+      return ids;
+    });
+  return { ...runs, client: own, save, saveBatch, stop };
+}
+
+test("paid jobs stop one call, which names them all", async () => {
+  const { save, stop, phases } = await setUp();
+  phases.set(OTHER_JOB.jobId, Phase.Accepted);
+  const runs = [await save({ createdAt: Date.now() - 11 * HOUR_MS }), await save({ job: OTHER_JOB })];
+
+  const stops = await Promise.all([stop("job"), stop("job")]);
+  assert.deepEqual(stops.filter(Boolean), [runs.map(({ key }) => toSavedId(key)).join(" ")]);
+  assert.equal(await stop("job"), undefined);
+});
+
+test("a batch stops one batch at any age, and a job doesn't use that up", async () => {
+  const { saveBatch, stop } = await setUp();
+  const { key } = await saveBatch({ createdAt: 0, finishedAt: 0 });
+  assert.deepEqual(
+    [await stop("job"), await stop("batch"), await stop("batch")],
+    [undefined, toSavedId(key), undefined],
+  );
+});
+
+test("an unpaid run stops nothing until it's paid for", async () => {
+  const { save, saveBatch, stop, phases } = await setUp();
+  const [job, batch] = [await save(), await saveBatch()];
+  phases.set(JOB.jobId, Phase.None);
+  assert.deepEqual([await stop("job"), await stop("batch")], [undefined, undefined]);
+
+  phases.set(JOB.jobId, Phase.Open);
+  assert.deepEqual([await stop("job"), await stop("batch")], [toSavedId(job.key), toSavedId(batch.key)]);
+});
+
+test("a run whose payment is unknown counts as paid", async () => {
+  const { save, stop } = await setUp();
+  const { key } = await save({ parts: [[{ jobId: testHash(1), panel: "first", maxCost: 1n }]] });
+  assert.equal(await stop("job"), toSavedId(key));
+});
+
+test("a job that no call without an id could continue stops nothing", async () => {
+  for (const changes of [
+    { finishedAt: 1 },
+    { createdAt: Date.now() - 13 * HOUR_MS },
+    { key: `job-id-${CALL_HASH}` },
+    { fingerprint: "" },
+    { callHash: CALL_HASH },
+  ]) {
+    const { save, stop } = await setUp();
+    await save(changes);
+    assert.equal(await stop("job"), undefined, JSON.stringify(changes));
+  }
+});
+
+test("a batch with an id, its own fingerprint, a call hash or no jobs stops nothing, nor does a damaged one", async () => {
+  const { client, saveBatch, stop } = await setUp();
+  await saveBatch({ key: getBatchKey(client, { id: "May" }) });
+  await saveBatch({ fingerprint: "mine" });
+  await saveBatch({ fingerprint: "a".repeat(64), callHash: CALL_HASH });
+  await saveBatch({ parts: [[], []] });
+  await client.runStore.put("batch-0", "{}");
+  assert.equal(await stop("batch"), undefined);
+});
+
+test("a run that was indexed without a call hash stops nothing", async () => {
+  const { client, save, stop } = await setUp();
+  await indexCall(client.runStore, await save());
+  assert.equal(await stop("job"), undefined);
+});
+
+test("neither another account's call nor an aborted one uses up the stop", async () => {
+  const { client, save, stop } = await setUp();
+  const { key } = await save();
+
+  assert.equal(await stop("job", { ...client, contract: { address: testAddress(77) } } as typeof client), undefined);
+  await assert.rejects(stop("job", client, AbortSignal.abort()), { name: "AbortError" });
+  assert.equal(await stop("job"), toSavedId(key));
+});
+
+test("with its id, a call that loads another package is told of a paid run, and replaces an unpaid one", async () => {
+  const { client, save, phases } = await setUp();
+  const key = getRunKey(client, "May");
+  const saved = await save({ key });
+  const reservation = { key, saved, calledAt: 0, requireActive: async () => {} };
+  const claim = () => claimNewRun(client, { ...DRAFT, package: OTHER_PACKAGE, callHash: CALL_HASH, reservation });
+
+  await assert.rejects(claim(), { code: "RUN_ID_REUSED", message: new RegExp(toSavedId(key)) });
+  phases.set(JOB.jobId, Phase.None);
+  assert.deepEqual(await claim(), { key, saved });
+});

@@ -1,0 +1,162 @@
+// Nothing tells whether a run without a call hash belongs to a call that loads another package. So before a call
+// without an `id` pays, the user hears of each such run once, and decides.
+import { FatalError, waitForLock } from "@quorate/core/internal";
+import { type Hex, isAddressEqual } from "viem";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
+import { BATCH_PREFIX, getBatchKey, toSavedId } from "../engine/identity.ts";
+import { parseState } from "../engine/saved-state.ts";
+import { getFirstJob, type RunState } from "../engine/state.ts";
+import { readOpenRuns } from "../storage/open-runs.ts";
+import { listUnclosedKeys, listUnknownKeys, markKnown } from "../storage/run-index.ts";
+
+type Kind = "job" | "batch";
+
+const LOCK_KEY = "unhashed-runs";
+const LOCK_POLL_MS = 50;
+
+/** An error's message lists this many runs, and its details all. */
+const MAX_LISTED = 20;
+
+/**
+ * Stops a call that has found no paid run of its own, if the store has one without a call hash that it might repeat.
+ * Each run does that once. A job can't repeat a batch, so neither uses up the other's stop.
+ *
+ * @throws FatalError `RUN_UNMATCHED`
+ */
+export async function stopForUnhashedRuns(
+  client: JobClient,
+  kind: Kind,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { runStore } = client;
+  const paid: RunState[] = [];
+  for (const run of kind === "job" ? await readUnhashedJobs(client) : await readUnhashedBatches(client))
+    if (await mayHavePaid(client, run, signal)) paid.push(run);
+  if (paid.length === 0) return;
+
+  // Locking a run itself would make its own call skip it.
+  const unlock = await waitForLock(() => runStore.lock(LOCK_KEY), LOCK_POLL_MS, signal);
+  try {
+    const unknown = new Set(
+      await listUnknownKeys(
+        runStore,
+        paid.map(({ key }) => key),
+      ),
+    );
+    const runs = paid.filter(({ key }) => unknown.has(key));
+    if (runs.length === 0) return;
+
+    const error = await runUnmatched(client, kind, runs);
+    signal?.throwIfAborted();
+    for (const { key } of runs) await markKnown(runStore, key);
+    throw error;
+  } finally {
+    await unlock();
+  }
+}
+
+/** For an error about a call that differs from the run with its `id`. Empty if that run has a call hash. */
+export function adviseSavedId({ key, callHash }: Pick<RunState, "key" | "callHash">): string {
+  if (callHash !== undefined) return "";
+  return (
+    " If you changed nothing, an update reads your program or data differently. " +
+    `Then repeat the call with id: "${toSavedId(key)}", which continues what you paid for.`
+  );
+}
+
+export function savedIdUnknown(): FatalError {
+  return new FatalError(
+    "RUN_UNKNOWN",
+    "This store has no paid run that this call can continue under that id. Nothing was paid. " +
+      "Check the id, or leave it out to pay for new work.",
+  );
+}
+
+/** Whether a batch is saved under its package's fingerprint, on this market. One with an `id` isn't. */
+export function isBatchWithoutId(client: JobClient, { key, fingerprint }: RunState): boolean {
+  return key === getBatchKey(client, { fingerprint });
+}
+
+async function readUnhashedJobs(client: JobClient): Promise<RunState[]> {
+  const { runStore } = client;
+  const keys = await listUnknownKeys(runStore, await listUnclosedKeys(runStore));
+
+  const runs: RunState[] = [];
+  for (const run of await readOpenRuns(client, keys, { skipsDamaged: true })) {
+    // A job that was requested step by step has no fingerprint, and no call ever continues it.
+    const isUnhashed = run.callHash === undefined && run.fingerprint !== "";
+    if (isUnhashed && !(await isOfOtherAccount(client, getFirstJob(run)))) runs.push(run);
+  }
+  return runs;
+}
+
+/** A batch's call returns its results at any age, also once it has finished. */
+async function readUnhashedBatches(client: JobClient): Promise<RunState[]> {
+  const { runStore } = client;
+
+  const runs: RunState[] = [];
+  for (const key of await listUnknownKeys(runStore, await runStore.keys(BATCH_PREFIX))) {
+    // A batch that can't be read may be another call's, and only stops its own.
+    const run = parseState((await runStore.get(key)) ?? "", key);
+    if (run === undefined) continue;
+
+    // A caller's own fingerprint finds its batch whatever the package is.
+    const hasOwnFingerprint = !/^[0-9a-f]{64}$/.test(run.fingerprint);
+    if (run.callHash !== undefined || hasOwnFingerprint) await markKnown(runStore, key);
+    else if (isBatchWithoutId(client, run)) runs.push(run);
+  }
+  return runs.sort((a, b) => a.createdAt - b.createdAt);
+}
+
+/** Several accounts and markets can share a store. */
+async function isOfOtherAccount({ client, contract, keyStore }: JobClient, jobId: Hex): Promise<boolean> {
+  const record = await keyStore.get(jobId).catch(() => undefined);
+  if (record === undefined) return false;
+
+  const { address } = contract ?? requireAccount(client);
+  const isSameMarket = record.chainId === client.chainId && isAddressEqual(record.market, client.market);
+  return !isSameMarket || !isAddressEqual(record.request.requester, address);
+}
+
+/** A payment that can't be ruled out counts. */
+async function mayHavePaid(client: JobClient, { parts }: RunState, signal: AbortSignal | undefined): Promise<boolean> {
+  const attempts = parts.flat();
+  if (attempts.some(({ end, isOpened }) => end !== undefined || isOpened)) return true;
+
+  for (const { jobId } of attempts) {
+    const status = await readPaymentStatus(getRequesterContext(client), jobId, { signal }).catch(() => undefined);
+    signal?.throwIfAborted();
+    if (status?.isUnpaid !== true) return true;
+  }
+  return false;
+}
+
+async function runUnmatched(client: JobClient, kind: Kind, runs: readonly RunState[]): Promise<FatalError> {
+  const lines = await Promise.all(runs.slice(0, MAX_LISTED).map((run) => describeRun(client, run)));
+  if (runs.length > MAX_LISTED) lines.push(`and ${runs.length - MAX_LISTED} more, which are in this error's details`);
+
+  const ids = runs.map(({ key }) => toSavedId(key)).join(" ");
+  return new FatalError(
+    "RUN_UNMATCHED",
+    `This call may repeat a ${kind} that you paid for, which was saved without a hash of its call:\n` +
+      `${lines.map((line) => `  ${line}\n`).join("")}Nothing was locked or paid now. ` +
+      `To continue that ${kind}, add its id to this call. To pay for a new one, repeat this call as it is.`,
+    { details: { ids, jobIds: runs.map(getFirstJob).join(" ") } },
+  );
+}
+
+async function describeRun({ keyStore }: JobClient, run: RunState): Promise<string> {
+  const { key, createdAt, split } = run;
+  const jobId = getFirstJob(run);
+  const label = (await keyStore.get(jobId).catch(() => undefined))?.label;
+
+  const facts = [
+    label && JSON.stringify(label),
+    split && `${split.taskCount} ${split.taskCount === 1 ? "task" : "tasks"}`,
+    createdAt > 0 && `begun ${new Date(createdAt).toISOString()}`,
+    `job ${jobId}`,
+  ];
+  return `id: "${toSavedId(key)}" (${facts.filter(Boolean).join(", ")})`;
+}
