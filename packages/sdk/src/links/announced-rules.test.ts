@@ -9,7 +9,7 @@ import { BY_BEACON, BY_BLOCK, DRAW, getDrawArguments } from "../testing/locked-d
 import { COUNT, ELECTION } from "../testing/opened-link.ts";
 import { compareRules, hasAnnouncedName, listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
 import type { LinkAnnouncement } from "./announcement.ts";
-import { listDifferingColumns } from "./optional-columns.ts";
+import { compareColumns } from "./optional-columns.ts";
 import { linkWording } from "./wording.ts";
 
 const { differs, tableTopics } = linkWording;
@@ -24,8 +24,8 @@ const withMapping = (changes: Partial<TableMapping>): Package =>
 const compare = (pkg: Package) =>
   compareRules({ ...ELECTION, mapping: MAPPING }, { requester: ELECTION.requester, pkg, isWhole: true });
 
-test("a job with the announced mapping follows its link", () => {
-  assert.equal(typeof compare(withMapping({})), "object");
+test("a job with the announced mapping follows its link", async () => {
+  assert.equal(typeof (await compare(withMapping({}))), "object");
 });
 
 for (const [what, changes, topic] of [
@@ -35,26 +35,26 @@ for (const [what, changes, topic] of [
   ["lets a voter's latest ballot count", { time: "At" }, "columns"],
   ["identifies voters otherwise", { unique: "Email" }, "columns"],
 ] as const) {
-  test(`a job that ${what} differs in its ${topic}`, () => {
-    assert.equal(compare(withMapping(changes)), differs.table(tableTopics[topic]));
+  test(`a job that ${what} differs in its ${topic}`, async () => {
+    assert.equal(await compare(withMapping(changes)), differs.table(tableTopics[topic]));
   });
 }
 
-test("a job has to keep and skip the announced lines", () => {
+test("a job has to keep and skip the announced lines", async () => {
   const job = { requester: ELECTION.requester, pkg: program, isWhole: true };
   for (const lines of [{ keepLines: [2] }, { skipLines: [2] }])
-    assert.equal(compareRules({ ...ELECTION, ...lines }, job), differs.table(tableTopics.lines));
+    assert.equal(await compareRules({ ...ELECTION, ...lines }, job), differs.table(tableTopics.lines));
 });
 
-test("the table isn't blamed if other rules differ too", () => {
+test("the table isn't blamed if other rules differ too", async () => {
   const pkg = withMapping({ time: "At" });
   const engine = { ...manifest.engine, version: "0.32.0+99" };
-  assert.equal(compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), differs.other);
+  assert.equal(await compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), differs.other);
 });
 
-test("the announced program doesn't count if something could change it", () => {
+test("the announced program doesn't count if something could change it", async () => {
   const altered = { ...program, manifest: { ...manifest, env: { A: "1" } } };
-  assert.equal(compare(altered), differs.otherProgram(`${COUNT.title} ${COUNT.version}`));
+  assert.equal(await compare(altered), differs.otherProgram(`${COUNT.title} ${COUNT.version}`));
 });
 
 test("a draw has the announced name only with a beacon", () => {
@@ -83,18 +83,21 @@ test("shows what each filter keeps and skips", () => {
   assert.deepEqual(listTableRules(ELECTION), []);
 });
 
-test("only a link without a mapping leaves weights open by saying how they're shown", () => {
-  const list = (announcement: LinkAnnouncement, heading: string, source = "") => {
-    const job = buildJob(announcement.program.name, { "t.csv": heading });
+test("only a link without a mapping leaves weights open by saying how they're shown", async () => {
+  const list = async (announcement: LinkAnnouncement, heading: string, source = "") => {
+    const job = buildJob(announcement.program.name, {
+      "t.csv": `${heading}\n${heading.includes(",") ? "Ada,2" : "Ada"}\n`,
+    });
     const settings = { "weighted-ballots": "hidden" };
-    return listDifferingColumns(
+    const { differing } = await compareColumns(
       { ...announcement, settings },
       { ...job, files: new Map(job.files).set("main.js", utf8(source)) },
     );
+    return differing;
   };
 
-  assert.deepEqual(list(ELECTION, "1,ballots"), []);
-  assert.deepEqual(list({ ...ELECTION, mapping: MAPPING }, "1,ballots"), ["ballots"]);
-  assert.deepEqual(list(RAFFLE, "name,tickets"), ["tickets"]);
-  assert.deepEqual(list(RAFFLE, "name", "tickets"), []);
+  assert.deepEqual(await list(ELECTION, "1,ballots"), []);
+  assert.deepEqual(await list({ ...ELECTION, mapping: MAPPING }, "1,ballots"), ["ballots"]);
+  assert.deepEqual(await list(RAFFLE, "name,tickets"), ["tickets"]);
+  assert.deepEqual(await list(RAFFLE, "name", "tickets"), []);
 });

@@ -14,7 +14,7 @@ import { listSkipHashes, normalizeChoices, type TableChoices } from "../tables/r
 import { tableWording } from "../tables/wording.ts";
 import { toChoices } from "../tables/write-record.ts";
 import { isDraw, type LinkAnnouncement } from "./announcement.ts";
-import { listDifferingColumns } from "./optional-columns.ts";
+import { compareColumns } from "./optional-columns.ts";
 import { type LinkWording, linkWording } from "./wording.ts";
 
 /** A job, or as much of it as a certificate shows. */
@@ -45,10 +45,10 @@ export function getRequiredRules(announcement: LinkAnnouncement, isWhole: boolea
  *
  * @returns The findings, or a sentence that says which rule differs.
  */
-export function compareRules(
+export async function compareRules(
   announcement: LinkAnnouncement,
   { requester, pkg, isWhole }: ComparedJob,
-): RuleFindings | string {
+): Promise<RuleFindings | string> {
   const { differs, tableTopics } = linkWording;
   const { chainId, market, program: announced } = announcement;
   if (!isAddressEqual(requester, announcement.requester))
@@ -62,8 +62,10 @@ export function compareRules(
   const findings = checkRules({ accepts, pkg, program, isWhole, requester, wording: rulesWording, locale: "en" });
   const job = { ...pkg, program };
   if (typeof findings !== "string") {
-    const hasOtherColumns = isWhole && announcement.mapping && listDifferingColumns(announcement, job).length > 0;
-    return hasOtherColumns ? differs.table(tableTopics.columns) : findings;
+    if (!isWhole || announcement.mapping === undefined) return findings;
+
+    const { differing } = await compareColumns(announcement, job);
+    return differing.length > 0 ? differs.table(tableTopics.columns) : findings;
   }
 
   const settings = listDifferingSettings(announcement, job);

@@ -11,7 +11,7 @@ import { type CertificateWording, certificateWording } from "../certificates/wor
 import { isSurelyAfter, parseNotBefore } from "../draws/not-before.ts";
 import { compareRules, getRequiredRules, hasAnnouncedName } from "./announced-rules.ts";
 import { isDraw, type LinkAnnouncement } from "./announcement.ts";
-import { listDifferingColumns } from "./optional-columns.ts";
+import { compareColumns, withColumnCaveats } from "./optional-columns.ts";
 import type { LinkResult, OpenedLink } from "./read-link.ts";
 import { linkWording as words } from "./wording.ts";
 
@@ -45,13 +45,14 @@ export async function checkLinkResult(
   const rules = getRequiredRules(announcement, showsData(result.certificate));
   const accepts = { ...options.accepts, rules, requester: announcement.requester };
   const checked = await checkCertificate(result.certificate, { ...options, accepts });
-  if (checked.verdict === "refused") return explainRefusal(announcement, checked, wording);
+  if (checked.verdict === "refused") return await explainRefusal(announcement, checked, wording);
 
   const { settlement, program, draw, package: pkg } = checked;
   if (checked.verdict !== "accepted" || settlement === undefined || program?.kind !== "ready") return checked;
 
-  const columns = pkg && showsData(result.certificate) ? listDifferingColumns(announcement, { ...pkg, program }) : [];
-  if (columns.length > 0 && announcement.mapping !== undefined)
+  const columns =
+    pkg && showsData(result.certificate) ? await compareColumns(announcement, { ...pkg, program }) : undefined;
+  if (columns?.differing.length && announcement.mapping !== undefined)
     return refuse(checked, words.differs.table(words.tableTopics.columns), wording);
 
   const deadline = draw?.committedAt ?? settlement.settledAt ?? result.recordedAt;
@@ -59,9 +60,9 @@ export async function checkLinkResult(
   const isSeenLate = !isSeenInTime && notBefore !== undefined && parseNotBefore(notBefore) > deadline;
 
   // The verdict itself names the account and the time, which replaces a certificate's caveats about them.
+  const kept = checked.caveats.filter(({ id }) => id !== "draw" && id !== "drawAccount");
   const caveats = [
-    ...checked.caveats.filter(({ id }) => id !== "draw" && id !== "drawAccount"),
-    ...(columns.length > 0 ? [toColumnCaveat(columns)] : []),
+    ...(columns === undefined ? kept : withColumnCaveats(kept, columns, await wording.tables())),
     ...listDrawCaveats(checked, isSeenInTime, wording),
     ...(isSeenLate ? [toCaveat("seenLate")] : []),
     ...(opened.results.some(({ state }) => state !== "found") ? [toCaveat("unseen")] : []),
@@ -85,16 +86,16 @@ export function showsData({ package: shown }: Certificate): boolean {
 }
 
 /** A hash only says that something differs. The announcement has the rules themselves. */
-function explainRefusal(
+async function explainRefusal(
   announcement: LinkAnnouncement,
   checked: CheckedCertificate,
   wording: Required<CertificateWording>,
-): CheckedCertificate {
+): Promise<CheckedCertificate> {
   const { certificate, package: pkg } = checked;
   if (certificate === undefined) return checked;
 
   const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
-  const compared = compareRules(announcement, job);
+  const compared = await compareRules(announcement, job);
   const hasOtherName = isDraw(announcement.program) && pkg !== undefined && !hasAnnouncedName(announcement, pkg);
   if (typeof compared !== "string" && !hasOtherName) return checked;
 
@@ -130,10 +131,6 @@ export function* listDrawCaveats(
   const { otherDraws = 0 } = draw;
   if (otherDraws > 0 && !isSeenInTime)
     yield { id: "drawAccount", reason: "otherDraws", ...words.caveats.otherDraws(otherDraws) };
-}
-
-function toColumnCaveat(columns: readonly string[]): CertificateCaveat {
-  return { id: "typedChoice", reason: "otherColumns", ...words.caveats.otherColumns(columns.join(", ")) };
 }
 
 function toCaveat(reason: "seenLate" | "unseen"): CertificateCaveat {

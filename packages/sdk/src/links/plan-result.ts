@@ -20,7 +20,7 @@ import { canShowBallots } from "../tables/sort-ballots.ts";
 import { tableWording } from "../tables/wording.ts";
 import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
 import { isDraw } from "./announcement.ts";
-import { listDifferingColumns } from "./optional-columns.ts";
+import { compareColumns, withColumnCaveats } from "./optional-columns.ts";
 import { type LinkResult, type OpenedLink, requireKnownResults } from "./read-link.ts";
 import { MAX_RESULTS } from "./result-registry.ts";
 import { deflate, MAX_INFLATED_BYTES } from "./seal.ts";
@@ -58,7 +58,7 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   const { announcement, results } = opened;
   const { requester, pkg, output = new Uint8Array() } = job;
 
-  const rules = compareRules(announcement, { requester, pkg, isWhole: true });
+  const rules = await compareRules(announcement, { requester, pkg, isWhole: true });
   if (typeof rules === "string") throw rulesDiffer(rules);
 
   const published = results.filter((result) => result.state === "found").find((each) => isSame(opened, each, job));
@@ -154,8 +154,7 @@ async function listTableClauses(
   const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
   if (typeof found === "string") throw rulesDiffer(found);
 
-  const columns = listDifferingColumns(announcement, job);
-  const caveats = [...found.caveats, ...(columns.length > 0 ? [words.caveats.otherColumns(columns.join(", "))] : [])];
+  const caveats = withColumnCaveats(found.caveats, await compareColumns(announcement, job));
   return caveats.map(({ clause }) => clause);
 }
 

@@ -177,7 +177,7 @@ async function requireRules(announcement: LinkAnnouncement, certificate: Certifi
   const pkg = await openShown(certificate, certificateWording);
   const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
 
-  const compared = compareRules(announcement, job);
+  const compared = await compareRules(announcement, job);
   if (typeof compared === "string") throw rulesDiffer(compared);
   if (isDraw(announcement.program) && !hasAnnouncedName(announcement, pkg as Package))
     throw rulesDiffer(words.differs.drawName);

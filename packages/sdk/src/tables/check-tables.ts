@@ -1,5 +1,6 @@
 import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core/internal";
 import { extraFiles, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { CertificateFact } from "../certificates/facts.ts";
@@ -15,7 +16,14 @@ import {
   hasUnannouncedValues,
   listPickingFilters,
 } from "./left-out.ts";
-import { isPlainReading, NO_ORIGINAL, type RecordedTable, readTableRecord, serializeRecord } from "./record.ts";
+import {
+  isPlainReading,
+  NO_ORIGINAL,
+  type RecordedTable,
+  readTableRecord,
+  serializeRecord,
+  type TableChoices,
+} from "./record.ts";
 import { inspectData, type JobTable, type RereadTable, rereadOriginal, withFilterValues } from "./reread.ts";
 import { secondVoteWording, type TableWording, tableWording } from "./wording.ts";
 import { recordTable } from "./write-record.ts";
@@ -151,13 +159,13 @@ async function checkTable(
   const listSecondVotes = (one: RecordedTable): string => Object.values(countSecondVotes(one)).join();
   if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified)) return secondVotes.differs;
 
-  const spare = verified === undefined ? await inspectData(table, claimed?.choices, claimed?.rows) : [];
+  const inspected = verified === undefined ? await inspectData(table, claimed?.choices, claimed?.rows) : undefined;
   const known = verified ?? claimed;
-  const choices = (claimed ?? verified)?.choices ?? { ignore: spare ?? [] };
+  const choices = (claimed ?? verified)?.choices ?? { ignore: inspected?.ignore ?? [] };
   const { announced = {}, isComplete: isReadingRequired = false } = coverage ?? {};
 
   const getReason = (): Reason | undefined => {
-    if (spare === undefined) return "tableUnsafe";
+    if (verified === undefined && inspected === undefined) return "tableUnsafe";
 
     const countsTotals = !isExtra(table) && normalizeSetting("total-line", table.settings["total-line"]) === "data";
     // The mere claim spares the data its inspection, whatever the settings say.
@@ -184,7 +192,7 @@ async function checkTable(
 
   const texts = {
     tableOriginal: describeOriginal(claimed, read, wording),
-    ...describeChoices(choices, claimed?.stale),
+    ...describeChoices(withOptionalColumns(choices, inspected, table), claimed?.stale),
     ...(known && { tableRows: describeRows(known, wording.leftOut) }),
     ...(known &&
       takesCandidates(table.program) &&
@@ -197,6 +205,20 @@ async function checkTable(
     .filter(([, text]) => text !== "")
     .map(([id, text]) => ({ id, label: labels[id as keyof typeof texts] + suffix, text: visibleText(text) }));
   return { reasons: [...rowReasons, getReason()], facts };
+}
+
+/** No rules hash covers a column that is named after its role, so readers have to see it, whatever the record says. */
+function withOptionalColumns(
+  choices: TableChoices,
+  read: TableMapping | undefined,
+  { program }: JobTable,
+): TableChoices {
+  const unrecorded = program.columns
+    .filter(({ name, isOptional, seriesUpTo }) => isOptional && seriesUpTo === undefined && !choices.columns?.[name])
+    .flatMap(({ name }) => (read?.columns[name] === undefined ? [] : [[name, read.columns[name]] as const]));
+  if (unrecorded.length === 0) return choices;
+
+  return { ...choices, columns: { ...(choices.columns ?? read?.columns), ...Object.fromEntries(unrecorded) } };
 }
 
 function describeOriginal(

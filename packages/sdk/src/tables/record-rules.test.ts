@@ -133,7 +133,7 @@ test("a copy has commas and no column to spare, unlike a file that was sent as i
     ["group;amount|A;6", []],
     ["group,amount,Note|A,6,x", ["Note"]],
   ] as const) {
-    assert.deepEqual(await inspectData(toTable("totals", text), undefined), spare);
+    assert.deepEqual((await inspectData(toTable("totals", text), undefined))?.ignore, spare);
     assert.equal(await inspectData(toTable("totals", text), {}), undefined);
   }
 });
@@ -145,11 +145,13 @@ test("data is read by the headings of its own program", async () => {
     name: "other",
     columns: sums.program.columns.filter(({ name }) => name === "amount"),
   };
-  assert.deepEqual(await inspectData({ ...sums, program: other }, undefined), ["currency"]);
+  assert.deepEqual((await inspectData({ ...sums, program: other }, undefined))?.ignore, ["currency"]);
 
   const ballots = toTable("stv", "1,2,3,4|Ada,Ben,Cy,Dev");
   const columns = ballots.program.columns.map((column) => (column.seriesUpTo ? { ...column, seriesUpTo: 3 } : column));
-  assert.deepEqual(await inspectData({ ...ballots, program: { ...ballots.program, columns } }, undefined), ["4"]);
+  assert.deepEqual((await inspectData({ ...ballots, program: { ...ballots.program, columns } }, undefined))?.ignore, [
+    "4",
+  ]);
 });
 
 test("a fault in the checker isn't blamed on the data", async () => {

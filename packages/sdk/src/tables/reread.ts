@@ -14,6 +14,7 @@ import {
   type TableMapping,
   type TableReport,
 } from "@quorate/tables/internal";
+import { sha256 } from "viem";
 import { listPickingFilters } from "./left-out.ts";
 import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";
@@ -33,6 +34,9 @@ export type RereadTable = PreparedFile & {
   readonly hasDataInTitle: boolean;
   readonly cells: Cells;
 };
+
+/** How the table reader writes a copy for a program. */
+const COPY_FORMAT: PrepareOptions = { header: 1, delimiter: "," };
 
 /**
  * Reads an original as the job says, or else as the table reader proposes.
@@ -95,30 +99,52 @@ function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport)
  *
  * @param claimed How the job says that it was copied from another file.
  * @param rows How many rows the job says that it counts.
- * @returns The columns that the program passes over. Undefined if the table reader would refuse, question or change
- *   the data.
+ * @returns The columns that the program reads, and those that it passes over. Undefined if the table reader would
+ *   refuse, question or change the data.
  */
 export async function inspectData(
   table: JobTable,
   claimed: TableChoices | undefined,
   rows?: number,
-): Promise<readonly string[] | undefined> {
+): Promise<TableMapping | undefined> {
   const { program, settings, bytes } = table;
-  const format = claimed === undefined ? {} : { header: 1, delimiter: "," };
+  const format = claimed === undefined ? {} : COPY_FORMAT;
 
   return await unlessRefused(async () => {
     const cells = await readTable(table, format);
     const mapping = mapByHeadings(cells.columns, table);
     if (claimed !== undefined && mapping.ignore.length > 0) return undefined;
     // Lines that were kept look as doubtful in the copy as they did in the original.
-    if (claimed?.keepLines?.length) return [];
+    if (claimed?.keepLines?.length) return mapping;
 
     const { input } = prepareTable(cells, program, { settings, mapping });
     // A count has exactly one line for each ballot that its record says was counted.
     if (input?.ballots !== undefined && (rows ?? input.report.rows) !== input.report.rows) return undefined;
 
-    return input !== undefined && equalBytes(input.bytes, bytes) ? mapping.ignore : undefined;
+    return input !== undefined && equalBytes(input.bytes, bytes) ? mapping : undefined;
   });
+}
+
+/**
+ * Reads the heading of a program's data in the format in which the checks above read it. So wherever the program could
+ * find another heading, those checks refuse the data or give it a caveat.
+ *
+ * @returns In doubt if the data can't be read in that format, or isn't the copy that its record says.
+ */
+export async function readHeading(
+  table: JobTable,
+  claimed: RecordedTable | undefined,
+): Promise<{ readonly columns: readonly string[]; readonly isInDoubt: boolean }> {
+  const readColumns = (format: PrepareOptions) => unlessRefused(async () => (await readTable(table, format)).columns);
+  const isCopy = claimed !== undefined && claimed.original !== sha256(table.bytes).slice(2);
+  const { encoding, delimiter, header, keepLines } = claimed?.choices ?? {};
+
+  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding, delimiter, header, keepLines });
+  const isAsClaimed = columns !== undefined && !(isCopy && mapByHeadings(columns, table).ignore.length > 0);
+  if (isAsClaimed) return { columns, isInDoubt: false };
+
+  const detected = claimed && (await readColumns({}));
+  return { columns: [...(columns ?? []), ...(detected ?? [])], isInDoubt: true };
 }
 
 function mapByHeadings(names: readonly string[], { program, settings }: JobTable): TableMapping {
