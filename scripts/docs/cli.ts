@@ -47,13 +47,9 @@ const listFlags = (options: readonly Option[]): readonly string[] =>
 
 const getGroup = ({ helpGroupHeading }: Option): string | undefined => helpGroupHeading?.slice(0, -1);
 
-/** The help hides old names, which keep working, and options that a command takes only to explain its refusal. */
+/** The help hides options that a command takes only to explain its refusal. */
 function listOptions({ options }: Command): readonly Option[] {
-  const isNamedAsAlias = ({ long }: Option): boolean =>
-    options.some(({ description }) => description.endsWith(`Deprecated alias: ${long}`));
-  return options.filter(
-    (option) => !option.hidden || (/deprecated/i.test(option.description) && !isNamedAsAlias(option)),
-  );
+  return options.filter((option) => !option.hidden);
 }
 
 /** Names the options that `other` describes: by those that are missing, by whole groups, or one by one. */
@@ -86,8 +82,7 @@ function renderOptions(command: Command, { common, jobRun, printedUnder }: Page)
   const own = rest.filter((option) => !usual.includes(option));
   for (const key of own.map((option) => getRow(option).join())) printedUnder.set(key, printedUnder.get(key) ?? command);
 
-  const fallback = command.options.some((option) => getGroup(option) !== undefined) ? "Deprecated" : "Option";
-  const groups = Map.groupBy(own, (option) => getGroup(option) ?? fallback);
+  const groups = Map.groupBy(own, (option) => getGroup(option) ?? "Option");
   return [
     ...Array.from(groups, ([heading, options]) => table([heading, "Description"], options.map(getRow))),
     ...elsewhere.map(([other, options]) => renderShared(command, other, options)),
@@ -104,8 +99,6 @@ function getNotes(command: Command, jobRun: Command | undefined): string {
 function renderCommand(command: Command, depth: number, page: Page): string {
   const help = command.createHelp();
   const name = getName(command);
-  const parent = command.parent === null ? "" : `${getName(command.parent)} `;
-  const aliases = command.aliases().map((alias) => code(parent + alias));
   const [, example] = /^Example:\n +(.*)$/m.exec(command.helpInformation()) ?? [];
   const notes = getNotes(command, page.jobRun);
   const children = command.commands.map((child) => `[${code(child.name())}](#${slugify(getName(child))})`);
@@ -113,7 +106,6 @@ function renderCommand(command: Command, depth: number, page: Page): string {
   return joinBlocks(
     `${"#".repeat(Math.max(depth + 1, 2))} ${name}`,
     inline(sentence(quoteFlags(command.description()))),
-    aliases.length === 0 || notes.includes("Deprecated alias") ? "" : `Deprecated alias: ${aliases.join(", ")}.`,
     // Without arguments, the usage only repeats the heading.
     command.registeredArguments.length === 0 ? "" : code(`${name} ${command.usage().replace("[options] ", "")}`),
     example === undefined ? "" : `For example: ${code(example)}`,

@@ -43,25 +43,21 @@ describe("links in a copy of the documentation", () => {
 });
 
 describe("references", () => {
-  it("list nested commands with their options, and mark old names as deprecated", () => {
+  it("list nested commands with their options", () => {
     const program = new Command("tool").description("does things");
     program
       .command("job")
       .description("jobs")
       .command("run <file>")
-      .alias("go")
       .description("run a job")
       .requiredOption("--price <amount>", "a | b, unlike --fee")
-      .addOption(new Option("--fee <amount>", "deprecated alias of --price").hideHelp())
       .addOption(new Option("--refused", "only for other commands").hideHelp())
       .addHelpText("after", "\nAn example.");
     const page = renderCli(program);
     for (const line of [
       "### tool job run",
-      "Deprecated alias: `tool job go`.",
       "`tool job run <file>`",
       "| `--price <amount>` | (required) a \\| b, unlike `--fee` |",
-      "| `--fee <amount>` | deprecated alias of `--price` |",
       "An example.",
     ])
       assert.ok(page.split("\n").includes(line), line);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
-import { Argument, Command, CommanderError, Help } from "commander";
+import { Argument, Command, CommanderError } from "commander";
 import { backupCommands } from "./commands/backup.ts";
 import { redirectOutput } from "./framework/action.ts";
 import { ExitCode, getExitCode, withErrorCode } from "./framework/exit-codes.ts";
@@ -10,6 +10,7 @@ import { layOutCommands } from "./framework/help-commands.ts";
 import { SHELLS, type Shell } from "./framework/shells.ts";
 import type { Output } from "./output/output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
+import { translateUnitCommand } from "./server/unit-command.ts";
 
 const { version } = JSON.parse(readFileSync(fileURLToPath(new URL("../package.json", import.meta.url)), "utf8")) as {
   version: string;
@@ -103,9 +104,6 @@ const groups: Readonly<Record<string, Group>> = {
   check: ["verify a job's certificate", async () => (await import("./commands/check.ts")).checkCommand],
 };
 
-/** Former names of groups, which keep working. */
-const aliases: Readonly<Record<string, string>> = { "data-provider": "domain" };
-
 /** Commands that don't need their group's part, so they run on any supported Node. */
 const portableCommands: ReadonlySet<string> = new Set(
   ["provider list", "provider install", "data-provider install", "relay install", "worker install"].map(
@@ -137,10 +135,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
       "file with the key's passphrase in its first line (default: QUORATE_PASSPHRASE, or you're asked)",
     )
     .option("--json", "print the result as one line of JSON, and everything else on standard error", false)
-    .configureHelp({
-      showGlobalOptions: true,
-      subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/\|\S+/, ""),
-    })
+    .configureHelp({ showGlobalOptions: true })
     .configureOutput({ writeOut: print, writeErr: print, outputError: () => {} })
     .addHelpText(
       "after",
@@ -150,13 +145,11 @@ export async function createProgram(print: (text: string) => void, argv?: readon
 
   for (const [name, [about, load]] of Object.entries(groups)) {
     const group = program.command(name).description(about);
-    const alias = aliases[name];
-    if (alias !== undefined) group.alias(alias).addHelpText("after", `\nDeprecated alias: quorate ${alias}`);
     group.hook("preAction", (_, command) => {
       const part = getRequiredPart(name, command.name());
       if (part !== undefined) requirePart(part);
     });
-    if (argv === undefined || argv.some((word) => word === name || word === alias)) (await load())(group);
+    if (argv === undefined || argv.includes(name)) (await load())(group);
   }
 
   for (const command of backupCommands()) program.addCommand(command);
@@ -190,11 +183,12 @@ function configureSubcommands(command: Command, path: string): void {
 /**
  * Runs a command line, and returns the exit code.
  *
- * @param argv - The arguments after the program's name.
+ * @param given - The arguments after the program's name.
  * @param output - Creates the output. Also called for errors, which can occur before any command runs.
  * @throws PartMissing
  */
-export async function run(argv: readonly string[], output: (json: boolean) => Output): Promise<ExitCode> {
+export async function run(given: readonly string[], output: (json: boolean) => Output): Promise<ExitCode> {
+  const argv = translateUnitCommand(given);
   const end = argv.indexOf("--");
   const json = argv.slice(0, end < 0 ? undefined : end).includes("--json");
   let printed = "";

@@ -194,16 +194,16 @@ test("a new data provider without any money agrees first, and is then set up by 
     });
   writeFileSync(join(fresh.home, "config.json"), readFileSync(join(lender.home, "config.json")));
   const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
-  const setup = ["domain", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier];
+  const setup = ["data-provider", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier];
   await fails(setup, { code: "USAGE_CONFIRM", exit: 2 }, fresh);
-  const made = await ok(["domain", "setup", "--yes"], fresh);
+  const made = await ok(["data-provider", "setup", "--yes"], fresh);
   assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
 
   await step(t, "a new agent key gets the records, the datasets and the reserve, and the old one nothing", async () => {
-    await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], fresh);
+    await ok(["data-provider", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], fresh);
     writeFileSync(file("pensions.json"), JSON.stringify({ ...definition, name: "Pensions" }));
-    const second = await ok(["domain", "setup", file("pensions.json"), "--reserve", "2", "--yes"], fresh);
-    const agent = (await ok(["domain", "setup", "--agent-key", "next", "--yes"], fresh)).agent as Address;
+    const second = await ok(["data-provider", "setup", file("pensions.json"), "--reserve", "2", "--yes"], fresh);
+    const agent = (await ok(["data-provider", "setup", "--agent-key", "next", "--yes"], fresh)).agent as Address;
 
     const reader = { public: chain.public, chainId: 31_337, market };
     const owner = { provider: made.provider as Address, token: chain.token };
@@ -212,12 +212,12 @@ test("a new data provider without any money agrees first, and is then set up by 
     assert.equal(await getAgentReserve(reader, { ...owner, agent }), 2_000_000n);
     for (const { dataset } of [made, second])
       assert.equal((await readDataset(reader, { dataset: dataset as Hex })).publisher, agent);
-    await fails(["domain", "setup", "--agent-key", "domain-agent"], { code: "USAGE_WRONG_KEY", exit: 2 }, fresh);
+    await fails(["data-provider", "setup", "--agent-key", "domain-agent"], { code: "USAGE_WRONG_KEY", exit: 2 }, fresh);
   });
 
   await step(t, "a person is erased once that's confirmed", async () => {
-    await fails(["domain", "erase", "E-2"], { code: "USAGE_CONFIRM", exit: 2 }, fresh);
-    assert.deepEqual((await ok(["domain", "erase", "E-2", "--yes"], fresh)).references, ["E-2"]);
+    await fails(["data-provider", "erase", "E-2"], { code: "USAGE_CONFIRM", exit: 2 }, fresh);
+    assert.deepEqual((await ok(["data-provider", "erase", "E-2", "--yes"], fresh)).references, ["E-2"]);
   });
 });
 
@@ -229,14 +229,23 @@ test("a data provider whose owner is a Safe is set up by one batch file", async 
   const safe = await createSafe(chain.rpcUrl);
   await ok(["account", "connect", "treasury", "--safe", safe.address], fresh);
   const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
-  const setup = ["domain", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier, "--account", "treasury"];
+  const setup = [
+    "data-provider",
+    "setup",
+    file("payroll.json"),
+    "--name",
+    "Quay Works",
+    ...verifier,
+    "--account",
+    "treasury",
+  ];
   await ok([...setup, "--bond", "4", "--safe-file", file("setup.safe.json")], fresh);
   const methods = await safe.execute(file("setup.safe.json"));
   assert.deepEqual(methods, ["approve", "deposit", "transfer", "registerDataset", "authorize"]);
-  const again = await ok(["domain", "setup"], fresh);
+  const again = await ok(["data-provider", "setup"], fresh);
   assert.deepEqual([again.provider, again.transactions, again.safeFile], [safe.address, [], undefined]);
 
-  await ok(["domain", "leave", "--yes", "--safe-file", file("leave.safe.json")], fresh);
+  await ok(["data-provider", "leave", "--yes", "--safe-file", file("leave.safe.json")], fresh);
   assert.deepEqual(await safe.execute(file("leave.safe.json")), ["withdraw", "authorize"]);
 });
 
@@ -246,7 +255,17 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     "a provider makes its state, registers its data set, imports records and gives out a code",
     async () => {
       const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
-      const init = ["domain", "init", file("payroll.json"), "--name", "Harbor Works", "--price", "2.5", "--bond", "4"];
+      const init = [
+        "data-provider",
+        "init",
+        file("payroll.json"),
+        "--name",
+        "Harbor Works",
+        "--price",
+        "2.5",
+        "--bond",
+        "4",
+      ];
       const made = await ok(
         [...init, ...verifier, "--port", "7511", "--window", "10m", "--identifier", "tax number"],
         provider,
@@ -255,7 +274,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       assert.match(made.dataset as string, HEX32);
       assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
       const setup = [
-        "domain",
+        "data-provider",
         "setup",
         file("payroll.json"),
         ...verifier,
@@ -282,25 +301,28 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const tuned = { ...settings, publish: { everyS: 0 }, refusalMs: 100 };
       writeFileSync(made.settings as string, JSON.stringify(tuned));
 
-      const report = await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], provider);
+      const report = await ok(
+        ["data-provider", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")],
+        provider,
+      );
       assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
-      await fails(["domain", "register", "e1", ...ID_DOCUMENT], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
-      await ok(["domain", "codes", file("codes.csv")], provider);
+      await fails(["data-provider", "register", "e1", ...ID_DOCUMENT], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
+      await ok(["data-provider", "codes", file("codes.csv")], provider);
       assert.match(
         readFileSync(file("codes.csv"), "utf8"),
         /^reference,code,valid until\r\n(E-\d,[\w-]{19},.+\r\n){2}$/,
       );
-      const { code } = await ok(["domain", "register", "E-1", ...ID_DOCUMENT], provider);
+      const { code } = await ok(["data-provider", "register", "E-1", ...ID_DOCUMENT], provider);
 
       const client = ["--client-id", "quorate", "--url", "https://harbor.example/pay/", "--logout-redirect"];
-      await ok(["domain", "login", "https://login.harbor.example", ...client], provider);
+      await ok(["data-provider", "login", "https://login.harbor.example", ...client], provider);
       const { login, identifier, thresholdsPerAsker } = JSON.parse(readFileSync(made.settings as string, "utf8"));
       assert.deepEqual(
         [login.redirectUri, login.logoutRedirect, identifier, thresholdsPerAsker],
         ["https://harbor.example/pay/consent/callback", true, "tax number", 3],
       );
 
-      const agent = startCommand(["domain", "start", "--json"], provider);
+      const agent = startCommand(["data-provider", "start", "--json"], provider);
       t.after(() => agent.child.kill("SIGKILL"));
       await agent.says(/"ready":true.*\n/);
       const url = (JSON.parse(agent.stdout()) as { url: string }).url;
@@ -310,12 +332,12 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const sent = await paidBy();
       const isAsking = async (price: bigint): Promise<boolean> =>
         (await createDomainClient({ url }).info()).datasets[0]?.offers[0]?.price === price;
-      await ok(["domain", "setup", "--price", "3", "--coin-rate", "3000", "--yes"], provider);
+      await ok(["data-provider", "setup", "--price", "3", "--coin-rate", "3000", "--yes"], provider);
       await until(() => isAsking(3_000_000n), { timeoutMs: 60_000, what: "the new price" });
-      await ok(["domain", "setup", "--price", "2.5", "--deposit", "50", "--yes"], provider);
+      await ok(["data-provider", "setup", "--price", "2.5", "--deposit", "50", "--yes"], provider);
       await until(() => isAsking(PRICE), { timeoutMs: 60_000, what: "the first price" });
       assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
-      const enrol = ["subject", "enrol", code as string, ...ID_DOCUMENT, "--url", url];
+      const enrol = ["subject", "enroll", code as string, ...ID_DOCUMENT, "--url", url];
       const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
       assert.equal(enrolled.provider, provider.address);
       return { agent, url, dataset };
@@ -465,13 +487,13 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     assert.deepEqual((await ok(["subject", "key", provider.address], applicant)).subjectKey, oldKey);
 
     // A copy of the folder gets the reply, so this one has lost it.
-    const first = await ok(["domain", "register", "E-1"], provider);
+    const first = await ok(["data-provider", "register", "E-1"], provider);
     const copy = { ...applicant, home: file("applicant-copy") };
     cpSync(applicant.home, copy.home, { recursive: true });
     const { recoveryKey: firstKey } = await ok([...enroll, first.code as string], copy);
     assert.match((await quorate(["subject", "audit"], applicant)).stderr, /took your new recovery key/);
 
-    const { code } = await ok(["domain", "register", "E-1"], provider);
+    const { code } = await ok(["data-provider", "register", "E-1"], provider);
     const { recoveryKey, subjectId } = await ok([...enroll, code as string], applicant);
     await ok(["subject", "recover"], { ...applicant, stdin: `${recoveryKey}\n` });
     const { current, earlier } = await ok(["subject", "recovery-keys"], applicant);
@@ -506,7 +528,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       await agent.ended();
       assert.equal((await asking.ended()).code, 0);
 
-      const { left, locked, open } = await ok(["domain", "leave", "--yes"], provider);
+      const { left, locked, open } = await ok(["data-provider", "leave", "--yes"], provider);
       assert.deepEqual([left, (locked as { amount: string }[])[0]?.amount], [false, "4000000"]);
       assert.ok((open as { until: number }[]).some(({ until }) => until > 0));
 
@@ -518,37 +540,40 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
   );
 
   await step(t, "the provider's log names who asked what and how it ended, without the record", async () => {
-    const { entries } = (await ok(["domain", "audit", "--subject", "E-1"], provider)) as {
+    const { entries } = (await ok(["data-provider", "audit", "--subject", "E-1"], provider)) as {
       entries: { outcome: string; asker: string; query: string }[];
     };
     assert.ok(entries.every(({ asker }) => asker === lender.address));
     assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 4);
     assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
     assert.doesNotMatch(JSON.stringify(entries), /102345|Ada/);
-    assert.match(String((await quorate(["domain", "audit"], provider)).stdout), /own key .*income is at least 100/);
+    assert.match(
+      String((await quorate(["data-provider", "audit"], provider)).stdout),
+      /own key .*income is at least 100/,
+    );
   });
 
   await step(t, "the provider reads its earnings, stops its agent, and leaves with its gas", async () => {
-    const restarted = startCommand(["domain", "start", "--json"], provider);
+    const restarted = startCommand(["data-provider", "start", "--json"], provider);
     t.after(() => restarted.child.kill("SIGKILL"));
     await restarted.says(/"ready":true.*\n/);
     assert.match(await (await fetch(`${JSON.parse(restarted.stdout()).healthUrl}/ready`)).text(), /is leaving/);
 
     const sum = async (column: "paid" | "lost"): Promise<bigint> => {
-      const { weeks } = (await ok(["domain", "earnings"], provider)) as {
+      const { weeks } = (await ok(["data-provider", "earnings"], provider)) as {
         weeks: { tokens: { paid: string; lost: string }[] }[];
       };
       return weeks.flatMap(({ tokens }) => tokens).reduce((all, sums) => all + BigInt(sums[column]), 0n);
     };
     await until(async () => (await sum("lost")) === 4_000_000n, { timeoutMs: 60_000, what: "the lost bond" });
     assert.equal(await sum("paid"), 4n * PRICE);
-    assert.match(String((await quorate(["domain", "earnings"], provider)).stdout), /gas +net\n.*rate of 3000/s);
+    assert.match(String((await quorate(["data-provider", "earnings"], provider)).stdout), /gas +net\n.*rate of 3000/s);
 
-    assert.equal((await ok(["domain", "stop"], provider)).stopped, true);
+    assert.equal((await ok(["data-provider", "stop"], provider)).stopped, true);
     assert.equal((await restarted.ended()).code, 0);
 
     const gas = await chain.public.getBalance({ address: provider.address });
-    assert.equal((await ok(["domain", "leave", "--yes"], provider)).left, true);
+    assert.equal((await ok(["data-provider", "leave", "--yes"], provider)).left, true);
     assert.ok((await chain.public.getBalance({ address: provider.address })) > gas + parseEther("1.9"));
     assert.equal(await getTotalFunds(provider), await chain.balanceOf(provider.address));
   });

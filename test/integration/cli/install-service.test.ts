@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -113,6 +123,21 @@ test("installs a service with its passphrase, and overwrites only when told to",
   assert.match(readFileSync(file, "utf8"), /--passphrase-file "[^"]*typed"/);
   chmodSync(typed, 0o644);
   await assertCode(install(contextOf(typed), server, { force: true }, place), "USAGE_PASSPHRASE_FILE");
+});
+
+test("a data provider's unit that runs domain start is rewritten in place", async () => {
+  const output = createOutput({ json: false, stdout: { write: () => true }, stderr: { write: () => true } });
+  const context = createContext({ home: join(folder, "payroll"), json: false }, output, new AbortController().signal);
+  const place = { isSystem: false, units: join(folder, "payroll units"), secrets: join(folder, "payroll secrets") };
+  const file = join(place.units, "quorate-domain.service");
+
+  await install(context, { name: "data-provider" }, {}, place);
+  const text = readFileSync(file, "utf8");
+  assert.match(text, / data-provider start\n/);
+
+  writeFileSync(file, text.replaceAll("data-provider", "domain"));
+  await install(context, { name: "data-provider" }, {}, place);
+  assert.deepEqual([readdirSync(place.units), readFileSync(file, "utf8")], [["quorate-domain.service"], text]);
 });
 
 test("carries the proxy into a service, in a private file", async (t) => {

@@ -73,7 +73,7 @@ export const QUERY_FRONT_ENDS: Readonly<Record<string, (asker: Asker) => Promise
   },
 
   async "query check"({ home, providerUrl }) {
-    const flags = ["--url", providerUrl, "--app", providerUrl, "--test-person", "above", "--yes", ...FLAGS];
+    const flags = ["--url", providerUrl, "--test-person", "above", "--yes", ...FLAGS];
     return () => runCommand(home, ["query", "check", "loan", ...flags]);
   },
 };

@@ -133,7 +133,7 @@ export function dataProviderCommand(command: Command): void {
   leaveCommand(command).action(action(leaveQueryMarket));
   installCommand(command).action(
     action((context, options: InstallOptions) =>
-      install(context, { name: "domain", key: readDataProviderSettings(context.home).agentKey }, options),
+      install(context, { name: "data-provider", key: readDataProviderSettings(context.home).agentKey }, options),
     ),
   );
 

@@ -1,12 +1,11 @@
 import { resolve } from "node:path";
 import { FatalError } from "@quorate/core";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { chooseToken } from "../chain/token.ts";
 import { buildWebApp, isCheckout } from "../checkout.ts";
 import { action } from "../framework/action.ts";
 import { parsePorts } from "../input/ports.ts";
 import { parseAddress, parseInteger } from "../input/units.ts";
-import { addRenamedOption } from "../legacy/deprecated-flags.ts";
 import { getInstallation, requirePart } from "../parts.ts";
 import { isLocal } from "../state/config.ts";
 
@@ -28,8 +27,9 @@ export function devnetCommand(command: Command): void {
     .option("--folder <folder>", "folder for keys, data and logs. Each start replaces it", ".quorate/devnet")
     .option("--block-time <ms>", "milliseconds between blocks", "1000")
     .option("--once", "stop after the demo scenarios, with an error if one fails")
-    .option("--verbose", "show every offer, vote and address");
-  addRenamedOption(start, new Option("--no-demo", "skip the demo scenarios"), "--no-stories", "demo").action(
+    .option("--verbose", "show every offer, vote and address")
+    .option("--no-demo", "skip the demo scenarios");
+  start.action(
     action(async ({ output, signal }, options: DevnetOptions) => {
       const port = parsePorts(options.port, "--port", 6);
       const blockTimeMs = parseInteger(options.blockTime, "--block-time", 1_000, 60_000);

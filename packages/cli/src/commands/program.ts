@@ -182,8 +182,7 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     ...options.map(({ name, about, otherwise, comesLater }) => {
       const unless = comesLater === undefined ? otherwise : "a beacon round after your list was locked";
       const shown = getSettingName(program, name);
-      const alias = shown === name ? "" : ` Deprecated alias: ${name}.`;
-      return `  ${shown}: ${about}${unless === undefined ? "" : ` If you leave it out: ${unless}.`}${alias}`;
+      return `  ${shown}: ${about}${unless === undefined ? "" : ` If you leave it out: ${unless}.`}`;
     }),
     "",
     `Example of ${example.file}:`,

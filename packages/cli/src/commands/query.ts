@@ -55,7 +55,6 @@ export function queryCommand(command: Command): void {
     .option("--max-price <amount>", "maximum price")
     .option("--asker-name <text>", "your name, as the person sees it")
     .option("--expires-in <duration>", "how long the link works (default: as long as the provider and --as-of allow)")
-    .option("--app <url>", "deprecated: the link opens the data provider's own page")
     .addOption(
       new Option("--test-person <name>", "on the local market, a person who replies by themselves").choices([
         "above",

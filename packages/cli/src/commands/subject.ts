@@ -71,7 +71,7 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withIdentityOptions(withDataProviderOptions(command.command("enroll <code>").alias("enrol")))
+  withIdentityOptions(withDataProviderOptions(command.command("enroll <code>")))
     .description("link your records to your key, with the code from the data provider")
     .option("--new-key", "replace your key with a random one, and print its recovery key")
     .action(

@@ -28,7 +28,7 @@ const jobGroups = {
 
 const queryGroups = {
   "Other statements": "at-most less-than greater-than equal not-equal between outside statement as-of",
-  Request: "dataset asker-name label expires-in app out",
+  Request: "dataset asker-name label expires-in out",
   Payment: "token max-price",
 };
 

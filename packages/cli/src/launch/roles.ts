@@ -234,7 +234,8 @@ async function startAgent(context: Context, role: Exclude<Role, "requester">, { 
     const { agentKey: key } = isProvider ? readProvider(home) : readDataProviderSettings(home);
     const folder = isProvider ? providerFolder(home) : dataProviderFolder(home);
     const problem = await enableUserServices();
-    if (problem === undefined) return await startService(context, { name: isProvider ? role : "domain", key }, folder);
+    if (problem === undefined)
+      return await startService(context, { name: isProvider ? role : "data-provider", key }, folder);
 
     const message = `Your agent is set up, but can't run as a service. ${problem}`;
     if (service === true) throw new FatalError("USAGE_SERVICE", message);

@@ -25,7 +25,6 @@ type QuestionOptions = StatementOptions &
     readonly maxPrice?: string;
     readonly askerName?: string;
     readonly expiresIn?: string;
-    readonly app?: string;
     readonly testPerson?: TestPersonName;
   };
 
@@ -72,7 +71,7 @@ export async function check(context: Context, given: string | undefined, options
 }
 
 async function parseQuestion(context: Context, options: QuestionOptions): Promise<StartCheckParameters> {
-  const { url, dataset, askerName, app, expiresIn, testPerson, maxPrice = null } = options;
+  const { url, dataset, askerName, expiresIn, testPerson, maxPrice = null } = options;
   const { testPeople } = await import("@quorate/sdk/internal/checks");
   const statement = parseStatementOptions(options, (input) => input);
 
@@ -98,7 +97,6 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
     dataset,
     ...price,
     askerName,
-    app,
     expiresInS,
     answerAs: testPerson,
   };

@@ -8,6 +8,7 @@ import { type Context, isPassphraseTyped, reloadContext } from "../framework/con
 import { getProxyVariables } from "../framework/proxy.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { renderEnvironment, renderUnit, type ServiceUnit } from "./service-unit.ts";
+import { DATA_PROVIDER_UNIT_NAME } from "./unit-command.ts";
 
 export type InstallOptions = {
   readonly print?: boolean;
@@ -19,7 +20,7 @@ export type InstallOptions = {
 /** A server that can run as a systemd service. */
 export type Server = {
   /** The command group that has its `start` command. */
-  readonly name: "provider" | "domain" | "relay" | "worker";
+  readonly name: "provider" | "data-provider" | "relay" | "worker";
   /** Name of its signing key, if any. */
   readonly key?: string;
   /** Options for its `start` command. */
@@ -40,6 +41,15 @@ function getUnitLocation(): UnitLocation {
   if (process.getuid?.() === 0) return { isSystem: true, units: "/etc/systemd/system", secrets: "/etc/quorate" };
   const settings = process.env.XDG_CONFIG_HOME || join(homedir(), ".config");
   return { isSystem: false, units: join(settings, "systemd", "user"), secrets: join(settings, "quorate") };
+}
+
+/** A unit keeps its name, or installing it again would leave two for one server. */
+export function getUnitName({ name }: Server): string {
+  return `quorate-${toUnitWord(name)}`;
+}
+
+function toUnitWord(name: Server["name"]): string {
+  return name === "data-provider" ? DATA_PROVIDER_UNIT_NAME : name;
 }
 
 /** Registers a server's `install` command. */
@@ -65,7 +75,7 @@ export async function install(
   const { home, output } = context;
   const { name, key, folder } = server;
   const { isSystem } = place;
-  const unit = `quorate-${name}`;
+  const unit = getUnitName(server);
   const file = join(place.units, `${unit}.service`);
 
   const savedFile = join(place.secrets, `${unit}.passphrase`);
@@ -79,14 +89,16 @@ export async function install(
   const names = Object.keys(variables).join(", ");
   const environmentFile = names === "" ? undefined : join(place.secrets, `${unit}.env`);
 
-  const text = renderUnit({
-    description: `Quorate ${name}`,
-    command: buildStartCommand(context, server),
-    passphraseFile,
-    environmentFile,
-    folders,
-    ...(isSystem ? { uid: owner?.uid ?? 0 } : {}),
-  });
+  const render = (group: string): string =>
+    renderUnit({
+      description: `Quorate ${group}`,
+      command: buildStartCommand(context, group, server),
+      passphraseFile,
+      environmentFile,
+      folders,
+      ...(isSystem ? { uid: owner?.uid ?? 0 } : {}),
+    });
+  const text = render(name);
 
   if (options.print === true) {
     output.result({ file, unit: text }, [text.trimEnd()]);
@@ -104,7 +116,9 @@ export async function install(
       "USAGE_SERVICE",
       "Services are made for systemd, which runs on Linux only. Find another way to keep the start command running.",
     );
-  if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {
+  // One that only differs by running `domain start` is the same unit.
+  const isOther = existsSync(file) && ![text, render(toUnitWord(name))].includes(readFileSync(file, "utf8"));
+  if (isOther && options.force !== true) {
     throw new FatalError(
       "SERVICE_EXISTS",
       `${file} already exists with different content. ` +
@@ -143,13 +157,13 @@ export async function install(
 }
 
 /** The command line that starts the server. It pins the state folder and network, in case the defaults change. */
-function buildStartCommand(context: Context, { name, options = [] }: Server): ServiceUnit["command"] {
+function buildStartCommand(context: Context, group: string, { options = [] }: Server): ServiceUnit["command"] {
   const launcher = process.argv[1] as string;
   const { network } = context.options;
   // A relay may get its markets from a config file instead.
   const hasNoNetwork = network === undefined && Object.keys(context.config.networks).length === 0;
   const chosen = hasNoNetwork ? [] : ["--network", context.network().name];
-  return [process.execPath, launcher, "--home", context.home, ...chosen, name, "start", ...options];
+  return [process.execPath, launcher, "--home", context.home, ...chosen, group, "start", ...options];
 }
 
 /** The operator's passphrase may open the account's key, so it replaces the service's own only if its file is named. */

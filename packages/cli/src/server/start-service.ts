@@ -6,7 +6,7 @@ import { FatalError, pause, RetryableError } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { withoutResult } from "../framework/subcommand.ts";
 import { homeFolder } from "../state/config.ts";
-import { install, type Server } from "./install-service.ts";
+import { getUnitName, install, type Server } from "./install-service.ts";
 import { findProcess, type RunningAgent } from "./running.ts";
 
 const COMMAND_TIMEOUT_MS = 30_000;
@@ -60,7 +60,7 @@ export async function enableUserServices(): Promise<string | undefined> {
  * @throws FatalError `SERVICE_EXISTS`, `USAGE_SERVICE`; RetryableError `SETUP_INCOMPLETE`
  */
 export async function startService(context: Context, server: Server, folder: string): Promise<void> {
-  const unit = `quorate-${server.name}`;
+  const unit = getUnitName(server);
   const log = `journalctl --user -fu ${unit}`;
 
   await install(withoutResult(context), server, { copiesKey: true });

@@ -90,7 +90,7 @@ export async function startWebMarket(): Promise<WebMarket & AsyncDisposable> {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-web-"));
   const folder = join(scratch, "market");
   const port = await freePorts(6);
-  const args = [cli, "devnet", "start", "--no-stories", "--port", String(port), "--folder", folder];
+  const args = [cli, "devnet", "start", "--no-demo", "--port", String(port), "--folder", folder];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const stop = async (): Promise<void> => {

@@ -2,7 +2,6 @@ import { JOB_DEFAULTS } from "@quorate/sdk/internal/jobs";
 import { type Command, Option } from "commander";
 import { withTableOptions } from "../../input/table-options.ts";
 import { toDurationFlag } from "../../input/units.ts";
-import { addRenamedOption } from "../../legacy/deprecated-flags.ts";
 import { runtimeNames } from "../../package/runtime-names.ts";
 
 /** Adds the options for the program, its input and its limits. */
@@ -65,9 +64,13 @@ export function withRequestOptions(
     "share of the price that a provider gets if the job ends without a result (default: 10, or up to 50 to cover gas)",
   );
   // `job map --resume` reads options from disk under these keys.
-  addRenamedOption(command, settlementFee, "--carrier-fee", "carrierFee");
-  addRenamedOption(command, noResultFee, "--callout", "callout");
+  settlementFee.attributeName = () => "carrierFee";
+  noResultFee.attributeName = () => "callout";
+  // Commander treats every --no-… as a negation, but this one takes a value.
+  noResultFee.negate = false;
   return command
+    .addOption(settlementFee)
+    .addOption(noResultFee)
     .option(
       "--standby <percent>",
       "share of the price for a spare that wasn't needed",
