@@ -101,7 +101,10 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
     getProfile: {
       summary: "Get a provider's profile",
       query: {
-        signer: { description: "`any` also returns a profile that an agent signed.", schema: { enum: ["any"] } },
+        signer: {
+          description: "`any`, without which a profile that an agent signed is refused.",
+          schema: { enum: ["any"] },
+        },
       },
       response: "ProfileRecord",
     },

@@ -106,11 +106,6 @@ test("titles and suffixes neither prevent a match nor make one", () => {
   assert.equal(differences("J.R. Sample", "M.D. Sample"), "name");
 });
 
-test("can compare titles as a released asker does", () => {
-  const named = { ...NUMBER, name: "Ms Ada Sample" };
-  assert.deepEqual(compareIdentities(named, { ...NUMBER, name: "Ada Maria Sample" }, { titles: false }), ["name"]);
-});
-
 test("a receipt's spelling matches the details that were asked about, and can't be made to match others", () => {
   const written = { ...NUMBER, name: "Robin Quincy Example Jr." };
   const asked = { ...NUMBER, name: "Robin Example" };

@@ -8,10 +8,6 @@ export type IdentityField = keyof IdentityDocument;
 export type CompareIdentitiesOptions = {
   /** Romanizes Chinese characters, one word each. Without it, they're compared as they are. */
   readonly romanize?: ((characters: string) => string) | undefined;
-  /** Whether an initial matches a name that starts with it. Default true. */
-  readonly initials?: boolean | undefined;
-  /** Whether all titles and suffixes are ignored, and not only the few that 0.4.0 knew. Default true. */
-  readonly titles?: boolean | undefined;
 };
 
 /**
@@ -47,10 +43,10 @@ export function normalizeDocumentNumber(text: string): string {
 function isSameName(one: string, other: string, options: CompareIdentitiesOptions): boolean {
   // What looks like a title may be part of the name, so the names are first compared whole.
   if (hasSameWords(one, other, options)) return true;
-  return options.titles !== false && hasSameWords(removeTitles(one), removeTitles(other), options);
+  return hasSameWords(removeTitles(one), removeTitles(other), options);
 }
 
-function hasSameWords(one: string, other: string, { romanize, initials = true }: CompareIdentitiesOptions): boolean {
+function hasSameWords(one: string, other: string, { romanize }: CompareIdentitiesOptions): boolean {
   const isBare = ARABIC.test(one) || ARABIC.test(other);
   const wordsOf = (name: string): readonly string[] => {
     const words = transliterate(
@@ -58,12 +54,12 @@ function hasSameWords(one: string, other: string, { romanize, initials = true }:
     )
       .map(isBare ? getConsonants : foldSpelling)
       .filter((word) => word !== "");
-    const named = words.filter((word) => !RELEASED_TITLES.has(word));
+    const named = words.filter((word) => !COMMON_TITLES.has(word));
     return named.length === 0 ? words : named;
   };
   const [a, b] = [wordsOf(one), wordsOf(other)];
   const [isInB, isInA] = [containsName(a, b), containsName(b, a)];
-  if (initials && (abbreviates(a, b) || abbreviates(b, a))) return true;
+  if (abbreviates(a, b) || abbreviates(b, a)) return true;
   return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
 }
 
@@ -103,7 +99,7 @@ function listWordRuns(
 const ARABIC = /\p{Script=Arabic}/u;
 const HAN = /\p{Script=Han}/u;
 const HAN_RUN = /\p{Script=Han}+/gu;
-const RELEASED_TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
+const COMMON_TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
 
 /** Transliterates a name into words of A to Z. Letters without a mapping are kept. */
 function transliterate(name: string): readonly string[] {

@@ -16,16 +16,13 @@ export const routes = {
   streamMessages: { method: "GET", path: "/v1/topics/:topic/events" },
   /** Query: `after` (provider address). Answer: {@link ProfilePage}. */
   getProfiles: { method: "GET", path: "/v1/profiles" },
-  /** Query: `signer=any`, to also get a profile that an agent signed. Answer: a profile record. */
+  /** Query: `signer=any`, without which a profile that an agent signed is refused. Answer: a profile record. */
   getProfile: { method: "GET", path: "/v1/profiles/:provider" },
   /** Body: a profile of the provider in the path, signed by it, or by its agent if it's a contract account. */
   putProfile: { method: "PUT", path: "/v1/profiles/:provider" },
   /** Body: a presence signed by the provider or an agent of its profile. */
   putPresence: { method: "PUT", path: "/v1/profiles/:provider/presence" },
-  /**
-   * Query: `after` (provider address). Answer: {@link TermsPage}. Relays of the first release have neither this route
-   * nor the next.
-   */
+  /** Query: `after` (provider address). Answer: {@link TermsPage}. */
   getTerms: { method: "GET", path: "/v1/terms" },
   /** Body: terms signed by the provider or an agent of its profile. */
   putTerms: { method: "PUT", path: "/v1/profiles/:provider/terms" },

@@ -32,7 +32,7 @@ describe("sealed offer", () => {
     assert.deepEqual(await openOffer(envelope, keys.privateKey, testDomain), document);
   });
 
-  it("carries a panel rule that released requesters don't see", async () => {
+  it("carries a panel rule outside the strict document", async () => {
     const panelRule = { known: [testAddress(1)], deny: [testAddress(2)], require: [] };
     const ruled = await sealOffer({ ...document, panelRule }, keys.publicKey, agent.address, testDomain);
     assert.deepEqual(await openOffer(await sent(ruled), keys.privateKey, testDomain), { ...document, panelRule });

@@ -28,7 +28,7 @@ export type OfferDocument = {
   readonly signature: Hex;
   /** Key that signed for the provider; the provider itself when it signed. */
   readonly agent: Address;
-  /** The panels that the provider stays on with this offer. Agents up to 0.3.0 don't say. */
+  /** The panels that the provider stays on with this offer. Requesters reject an offer without it. */
   readonly panelRule?: PanelRule | undefined;
 };
 
@@ -39,7 +39,7 @@ const offerDocumentSchema: z.ZodType<OfferDocument, unknown> = z.strictObject({
 });
 
 /**
- * Released requesters refuse unknown members, but `JSON.parse` keeps only the last of two with one name. So additions
+ * The document has no room for other members, but `JSON.parse` keeps only the last of two with one name. So additions
  * go on a first line, as an `offer` that the real one overrides. In a message of their own, a relay could withhold them.
  */
 const ADDITIONS_LINE = /^\{"offer":(\{"additions":.*\}),\n/;

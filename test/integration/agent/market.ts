@@ -381,7 +381,7 @@ export class TestMarket implements AsyncDisposable {
       message: offer,
     });
     const body = await sealOffer(
-      { offer, signature, agent: account.address },
+      { offer, signature, agent: account.address, panelRule: { deny: [], require: [] } },
       job.request.encryptionKey,
       account.address,
       this.domain,

@@ -19,12 +19,11 @@ type Mix = {
   readonly seats: number;
   /** What the requester makes of the newcomers. It welcomes `unproven` and `proven` ones. */
   readonly trust: "none" | "listed" | "unproven" | "proven";
-  readonly statesRules?: boolean;
   readonly edit?: (provider: Address) => Partial<Policy["panel"]>;
 };
 
 /** Selects from the offers of providers with setup's policy, and asks each member's agent. Newcomers ask half. */
-function play({ founders, newcomers, seats, trust, statesRules = true, edit }: Mix) {
+function play({ founders, newcomers, seats, trust, edit }: Mix) {
   const strangers = Array.from({ length: newcomers }, (_, index) => testAddress(0x100 + index));
   const allow = [...FOUNDERS, ...(trust === "listed" ? strangers : [])].map((provider) => ({ provider }));
   const policy = parseTrustPolicy({ version: 1, allow });
@@ -45,7 +44,7 @@ function play({ founders, newcomers, seats, trust, statesRules = true, edit }: M
     const history = getProviderHistory(new Map(), provider);
     const judgement = judgeOffer(policy, offer, { request, faults: [], onProbation: false, history, now: 0, newcomer });
     const rule = getPanelRule(getPolicy(provider));
-    return { offer, judgement, newcomer, ...(statesRules ? { panelRule: rule } : { assumedRule: rule }) };
+    return { offer, judgement, newcomer, panelRule: rule };
   });
 
   const selection = selectOffers({ jobId: testHash(1), request, policy, offers, welcomeNewcomers });
@@ -92,12 +91,6 @@ describe("requesters' and providers' defaults", () => {
   it("say who would decline, and why", () => {
     const { missing } = play({ seats: 3, founders: 1, newcomers: 3, trust: "listed" });
     assert.match(missing.join(), /found 2 of 3 .* would decline, because 2 seats and spares are held by unknown/);
-  });
-
-  it("assume setup's rule for an agent that states none, unless that leaves no panel", () => {
-    const mix = { seats: 3, newcomers: 3, trust: "listed", statesRules: false } as const;
-    assert.equal(play({ ...mix, founders: 3 }).declines, 0);
-    assert.equal(play({ ...mix, founders: 0 }).complete, true);
   });
 
   it("respect whom a provider denies or requires", () => {

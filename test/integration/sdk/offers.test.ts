@@ -59,7 +59,12 @@ async function forge({ jobId, request }: RequestedJob, { address: provider }: Sc
   const key = keyAccountFrom(generatePrivateKey());
   const { encryptionKey } = request;
   const offer = { jobId, provider, price: 1n, encryptionKey, roles: 1, expiry: request.expiry + 7_200 };
-  const document = { offer, signature: await key.signMessage({ message: jobId }), agent: key.address };
+  const document = {
+    offer,
+    signature: await key.signMessage({ message: jobId }),
+    agent: key.address,
+    panelRule: { deny: [], require: [] },
+  };
   const body = await sealOffer(document, encryptionKey, key.address, chain.domain);
 
   const createdAt = Math.floor(Date.now() / 1_000);
@@ -82,6 +87,21 @@ describe("offers", { timeout: 120_000 }, () => {
 
     await requester.openJob(job.jobId, selection);
     assert.equal(count(CHECK_OFFERS), 1);
+  });
+
+  test("one without a panel rule is rejected before payment, and its provider is told to upgrade", async () => {
+    const { requester, request } = connect();
+    const job = await request();
+    await providers[0]?.offer(job, {}, { lacksPanelRule: true });
+
+    const received = [];
+    for await (const offer of requester.collectOffers(job.jobId)) {
+      received.push(offer);
+      break;
+    }
+    const { chosen, refused } = await requester.selectOffers(job.jobId, received);
+    assert.deepEqual(chosen, []);
+    assert.match(refused.flatMap(({ reasons }) => reasons).join(), /has to upgrade Quorate/);
   });
 
   for (const each of [1, 4, 14]) {

@@ -43,7 +43,7 @@ export type ScriptedProvider = {
   offer(
     job: { jobId: Hex; request: Request },
     changes?: Partial<Offer>,
-    forged?: { signer?: LocalAccount; sealTo?: Hex; fields?: Partial<Offer> },
+    forged?: { signer?: LocalAccount; sealTo?: Hex; fields?: Partial<Offer>; lacksPanelRule?: boolean },
   ): Promise<void>;
   /** Opens the key wrap of its place. */
   unwrap(jobId: Hex, wrap: Hex): Promise<Uint8Array>;
@@ -130,7 +130,8 @@ export async function scriptedProvider(
         primaryType: "Offer",
         message: offer,
       });
-      const document = { offer: { ...offer, ...forged.fields }, signature, agent: agent.address };
+      const panelRule = forged.lacksPanelRule ? undefined : { deny: [], require: [] };
+      const document = { offer: { ...offer, ...forged.fields }, signature, agent: agent.address, panelRule };
       const body = await sealOffer(document, forged.sealTo ?? request.encryptionKey, agent.address, domain);
       await publish({ kind: "offer", topic: jobId, body });
     },

@@ -77,7 +77,7 @@ async function setUp(t: TestContext, market: RelayMarket, scenario: Scenario) {
 
   const hashes = scenario.offersNewVerifier ? [OTHER_HASH, YES_CODE_HASH] : [YES_CODE_HASH, OTHER_HASH];
   const keys = getKeySettings(scenario.replacedAt === "joining" ? hashes : hashes.slice(0, 1), scenario);
-  const launched = await launch(t, market, { queryMarket: queries.market, ...keys });
+  const launched = await launch(t, market, { queryMarket: queries.market, app: "http://127.0.0.1:9/", ...keys });
   const reach = async (moment: string | undefined): Promise<void> => {
     if (moment === scenario.replacedAt) await launched.redeploy(getKeySettings(hashes, scenario));
   };

@@ -51,7 +51,7 @@ export const QUERY_FRONT_ENDS: Readonly<Record<string, (asker: Asker) => Promise
 
   async "startCheck and finishCheck"({ connect, providerUrl }) {
     const { startCheck, finishCheck } = await connect();
-    const parameters = { providerUrl, app: providerUrl, statement, identityDocument: papers, maxPrice: "5" };
+    const parameters = { providerUrl, statement, identityDocument: papers, maxPrice: "5" };
     return async () => {
       const { id } = await startCheck({ ...parameters, id: "loan", answerAs: "above" });
       return (await finishCheck(id)).status;

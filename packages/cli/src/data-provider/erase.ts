@@ -64,7 +64,7 @@ function describeErasure({ references, file }: Erasure): readonly string[] {
   // A server that hasn't been restarted since an upgrade keeps no list.
   const next =
     file === undefined
-      ? ["Your server runs an earlier release, so the next import or a restore can bring them back."]
+      ? ["The next import or a restore can bring them back. Restart your server to upgrade it, and erase them again."]
       : [
           "Imports leave them out from now on. Remove them from your export too.",
           `Keep a copy of ${file} apart from your backups. After a restore, pass it to this command with --from.`,

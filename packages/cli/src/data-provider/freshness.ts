@@ -12,9 +12,6 @@ export function describeUnconfirmed({
   unconfirmed,
   sources,
 }: StateSummary["datasets"][number]): readonly string[] {
-  // A server of an earlier release may still be running.
-  if (unconfirmed === undefined) return [];
-
   const { missing, expiring, expired, expiresAt, ending } = unconfirmed;
   const files = sources === undefined ? "a current export of everyone" : "the current file of each late source";
   const lines: string[] = [];

@@ -4,7 +4,7 @@ import { AGENT_TIMEOUT_MS } from "../server/running.ts";
 
 const MAX_SHOWN = 5;
 
-/** Asks a running agent for its refusals. Undefined if it doesn't answer, or is from an earlier release. */
+/** Asks a running agent for its refusals. Undefined if it doesn't answer. */
 export async function readRefusals(healthUrl: string): Promise<Refusals | undefined> {
   try {
     const response = await fetch(`${healthUrl}/refusals`, { signal: AbortSignal.timeout(AGENT_TIMEOUT_MS) });

@@ -11,7 +11,7 @@ import { encodeState, keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { day, papers, startS, World } from "../testing/world.ts";
 import { type AdminHandlers, serveAdmin } from "./admin.ts";
-import { readAuditEntries, readAuditPage } from "./audit.ts";
+import { readAuditPage } from "./audit.ts";
 import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { applyErasure } from "./erase-person.ts";
 import { ImportError } from "./import/report.ts";
@@ -31,7 +31,6 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
     codes: (order: Parameters<typeof createCodePage>[1]) => createCodePage(state, order),
     erase: (order: Parameters<typeof applyErasure>[1], signal: AbortSignal) => applyErasure(world.state, order, signal),
     rename: (order: Parameters<typeof applyRename>[1]) => applyRename(state, order),
-    audit: (order: Parameters<typeof readAuditEntries>[1]) => readAuditEntries(state, order),
     auditPage: (order: Parameters<typeof readAuditPage>[1]) => readAuditPage(state, order),
     status: () => summarizeState(state),
     earnings: () => sumEarnings(state),
@@ -136,14 +135,14 @@ describe("a running agent", () => {
     );
   });
 
-  it("rejects commands from another key and replayed ones, and keeps its socket private", async () => {
+  it("rejects commands from another key, replayed and outdated ones, and keeps its socket private", async () => {
     await served(async ({ dataDir, account }) => {
       const socketPath = join(dataDir, "admin.sock");
       assert.equal(statSync(socketPath).mode & 0o777, 0o600);
       await assertCode(domainStatus({ dataDir, account: keyAccountFrom(testHash(1)) }), "STATE_KEY_WRONG");
-      const send = (body: string, mark: string): Promise<string> =>
+      const send = (body: string, mark: string, own: object = { "x-progress": 1 }): Promise<string> =>
         new Promise((resolve, reject) => {
-          const call = request({ socketPath, method: "POST", headers: { "x-mark": mark } }, (response) => {
+          const call = request({ socketPath, method: "POST", headers: { "x-mark": mark, ...own } }, (response) => {
             let text = "";
             response.on("data", (chunk: Buffer) => {
               text += chunk.toString();
@@ -156,6 +155,7 @@ describe("a running agent", () => {
       const markOf = (body: string): string =>
         createHmac("sha256", account.deriveSecret("domain-admin")).update(body).digest("hex");
       const fresh = encodeState({ order: "status", parts: {}, at: Date.now() });
+      assert.match(await send(fresh, markOf(fresh), {}), /STATE_NEWER.*Upgrade/);
       assert.match(await send(fresh, markOf(fresh)), /"result"/);
       assert.match(await send(fresh, markOf(fresh)), /STATE_KEY_WRONG/);
       const old = encodeState({ order: "status", parts: {}, at: Date.now() - 61_000 });

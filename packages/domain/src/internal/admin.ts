@@ -17,7 +17,6 @@ export type AdminCommand =
   | "codes"
   | "rename"
   | "erase"
-  | "audit"
   | "auditPage"
   | "status"
   | "earnings"
@@ -43,6 +42,13 @@ type Reply =
 const MAX_BODY_BYTES = 1_048_576;
 /** Maximum age of a command. */
 const MAX_AGE_MS = 60_000;
+
+const CALLER_OUTDATED: Reply = {
+  error: {
+    code: "STATE_NEWER",
+    message: "Your server runs a newer version. Nothing was changed. Upgrade Quorate here.",
+  },
+};
 
 const getSocketPath = (dataDir: string): string => join(dataDir, "admin.sock");
 
@@ -121,11 +127,14 @@ export async function serveAdmin(input: {
       if (size > MAX_BODY_BYTES) incoming.destroy();
       else chunks.push(chunk);
     });
-    // Lines of progress precede the reply, unless the caller is from an earlier release.
+    // Lines of progress precede the reply.
     const onProgress: ImportProgress = (...progress) => {
-      if (incoming.headers["x-progress"] && !left.signal.aborted) response.write(`${JSON.stringify(progress)}\n`);
+      if (!left.signal.aborted) response.write(`${JSON.stringify(progress)}\n`);
     };
     incoming.on("end", () => {
+      // Every caller that can read those lines says so.
+      if (incoming.headers["x-progress"] === undefined) return void response.end(encodeState(CALLER_OUTDATED));
+
       perform(Buffer.concat(chunks), String(incoming.headers["x-mark"] ?? ""), left.signal, onProgress)
         .catch((error: unknown): Reply => {
           const code = isQuorateError(error) ? error.code : "INTERNAL";

@@ -17,7 +17,7 @@ export type AuditCommand = {
 /** An entry of the audit log with the subject's reference. */
 export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & {
   readonly reference: string;
-  /** Absent before 0.5.0, and once the person is erased. */
+  /** Absent if none was logged, and once the person is erased. */
   readonly consent?: LoggedConsent | undefined;
 };
 
@@ -55,20 +55,6 @@ export async function collectAuditEntries(
     }
   }
   return mergeEntries(entries, command.limit);
-}
-
-/** Reads the audit log of an open state at once, as earlier releases ask a running agent to. */
-export function readAuditEntries(
-  state: State,
-  command: AuditCommand & { readonly withViews?: undefined },
-): readonly (AuditLogEntry | UnusedConsent)[];
-export function readAuditEntries(state: State, command: AuditCommand): readonly Entry[];
-export function readAuditEntries(state: State, command: AuditCommand): readonly Entry[] {
-  const rows = listKinds(command).flatMap((kind) => readAuditPage(state, { ...command, kind }));
-  return mergeEntries(
-    rows.map(({ entry }) => entry),
-    command.limit,
-  );
 }
 
 /** Reads one page of an open state's audit log. */

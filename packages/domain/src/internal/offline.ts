@@ -156,7 +156,7 @@ export async function importRecords(
   const { dataDir, account, onProgress, ...rest } = options;
   const order = { ...rest, source: absolute(rest.source), mapping: parseImportMapping(rest.mapping) };
   const work = (state: State): Promise<ImportReport> => applyImport(state, { ...order, onProgress }, signal);
-  // A server of an earlier release would ignore the source, but it refuses an unknown command.
+  // A command of its own, so that no server can take a source's file for a whole export.
   const command = order.sourceName === undefined ? "import" : "import-source";
   return withState({ dataDir, account }, command, order, work, signal, onProgress);
 }

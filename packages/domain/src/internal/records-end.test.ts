@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
+import { readAuditEntries } from "../testing/audit-entries.ts";
 import { ConsentSite } from "../testing/consent-site.ts";
 import { importPay } from "../testing/import-pay.ts";
 import { papers, startS, World } from "../testing/world.ts";
-import { readAuditEntries } from "./audit.ts";
 import { applyRegistration, summarizeState } from "./operations.ts";
 import { createRecords } from "./storage/records.ts";
 
@@ -13,7 +13,7 @@ const everyone = { lists: "everyone" } as const;
 
 const getUnconfirmed = (world: World) =>
   summarizeState(world.state, world.config().maxRecordAgeS).datasets[0]?.unconfirmed;
-const getLastReason = (world: World) => readAuditEntries(world.state, { since: 0, limit: 1 })[0]?.reason;
+const getLastReason = async (world: World) => (await readAuditEntries(world.state, { since: 0, limit: 1 }))[0]?.reason;
 const listLive = (world: World, subjectId: number, datasetId = 1) =>
   createRecords(world.state)
     .of(subjectId, datasetId)
@@ -34,7 +34,7 @@ describe("a file that lists everyone", () => {
     assert.equal((await importPay(world, pay, everyone)).ended, 1);
     await assertCode(check.quote(), "CANNOT_ANSWER");
     await assertCode(world.domain.question(message), "CANNOT_ANSWER");
-    assert.equal(getLastReason(world), "RECORD_CHANGED");
+    assert.equal(await getLastReason(world), "RECORD_CHANGED");
     assert.match((await site.signIn(await site.invite())).title, /no record that answers/);
     assert.deepEqual((await world.records()).records, []);
     assert.equal((await importPay(world, pay, everyone)).ended, undefined);
@@ -88,7 +88,7 @@ describe("unconfirmed records", () => {
     assert.equal(getUnconfirmed(world)?.expired, 1);
     await assertCode(check.quote(), "CANNOT_ANSWER");
     await assertCode(world.quote(), "CANNOT_ANSWER");
-    assert.equal(getLastReason(world), "RECORD_UNCONFIRMED");
+    assert.equal(await getLastReason(world), "RECORD_UNCONFIRMED");
     assert.match((await site.signIn(await site.invite())).title, /no record that answers/);
 
     assert.equal((await importPay(world, { E1: 52_000 })).unchanged, 1);

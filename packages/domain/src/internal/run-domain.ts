@@ -32,7 +32,7 @@ import {
 } from "@quorate/service/internal";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
 import { serveAdmin } from "./admin.ts";
-import { type AuditCommand, type AuditPageCommand, readAuditEntries, readAuditPage } from "./audit.ts";
+import { type AuditPageCommand, readAuditPage } from "./audit.ts";
 import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { type ChainReader, createChainReader } from "./chain/chain-reader.ts";
 import { getRequiredGasBalance } from "./chain/liabilities.ts";
@@ -215,7 +215,6 @@ async function lead(
         codes: (order: CodesCommand) => createCodePage(state, order),
         rename: (order: RenameCommand) => change(() => applyRename(state, order)),
         erase: (order: EraseCommand, ended) => change(() => applyErasure(state, order, ended, maintenance)),
-        audit: (order: AuditCommand) => readAuditEntries(state, order),
         auditPage: (order: AuditPageCommand) => readAuditPage(state, order),
         status: () => summarizeState(state, config.maxRecordAgeS),
         earnings: () => sumEarnings(state),

@@ -53,9 +53,12 @@ export function mountProfiles(router: Router, context: RelayContext): void {
     .get(async (req, res) => {
       const provider = parseAddress(req.params.provider);
       const json = await context.profiles.get(provider, unixSeconds(context.clock));
-      // Clients up to 0.5.0 throw for an agent's signature.
-      if (json === undefined || (req.query.signer !== "any" && (await isSignedByAgent(json, context.markets))))
-        throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
+      if (json === undefined) throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
+      if (req.query.signer !== "any" && (await isSignedByAgent(json, context.markets)))
+        throw relayError(
+          "INVALID_QUERY",
+          "An agent signed this profile. Upgrade Quorate to read it, or add signer=any.",
+        );
       res.set("Cache-Control", "no-store").type("application/json").send(json);
     })
     .put(async (req, res) => {

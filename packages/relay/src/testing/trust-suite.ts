@@ -103,9 +103,9 @@ export function testTrust(start: Worlds["world"]): void {
       for (let attempt = 1; attempt < 10; attempt++) assert.equal(await put(stranger, nowS), "BAD_SIGNATURE");
       assert.deepEqual([await put(stranger, nowS), checks], ["RATE_LIMITED", 10]);
 
-      const get = async (query: string) =>
-        (await call(world.relay.url, "GET", `/v1/profiles/${member.address}${query}`)).status;
-      assert.deepEqual([await get(""), await get("?signer=any")], [404, 200], "only for a client that can check it");
+      const get = (query: string) => call(world.relay.url, "GET", `/v1/profiles/${member.address}${query}`);
+      assert.equal((await get("?signer=any")).status, 200);
+      assert.equal((await get("")).code, "INVALID_QUERY", "a client that can't check it is told to upgrade");
 
       assert.deepEqual(await fill(world, agent), [4, "SENDER_QUOTA_EXCEEDED trustedLimits.messagesPerSender"]);
       world.clock.advance(10_000);

@@ -48,12 +48,10 @@ export async function requireCommonRelay(
   const response = await withTimeout(TIMEOUT_MS, signal, open).catch(() => undefined);
   signal.throwIfAborted();
   if (response?.ok) return;
-  // Before 0.5.0, the page hid its response from browsers.
-  if (response === undefined && "document" in globalThis) return;
 
   throw new RetryableError(
     "NO_COMMON_RELAY",
     "The data provider reads none of your relays, so the link wouldn't open. You haven't paid. " +
-      `Add one of its relays to your network: ${page.relays.join(", ")}.`,
+      `Add one of its relays to your network: ${page.relays.join(", ")}. If it runs a version before 0.6.0, ask it to upgrade.`,
   );
 }

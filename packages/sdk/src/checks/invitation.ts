@@ -19,8 +19,6 @@ export type Invitation = {
   readonly papers: string;
   /** The same for the data provider's consent page, from `sealNamedIdentity`. */
   readonly identity?: string | undefined;
-  /** Whether the asker accepts a spelling with any other titles or suffixes, as it does since 0.5.0. */
-  readonly ignoresTitles?: boolean | undefined;
   /** The public key that replies are encrypted to. */
   readonly replyKey: Hex;
   readonly deadline: number;
@@ -57,7 +55,6 @@ function parseInvitation(json: unknown, secret: string): Invitation {
     request: z.unknown(),
     papers: z.string().max(4_096),
     identity: z.string().max(4_096).optional(),
-    ignoresTitles: z.boolean().optional(),
     replyKey: hexSchema(32),
     deadline: countSchema,
     returnUrl: z.string().optional(),

@@ -6,7 +6,7 @@ const TIMEOUT_MS = 5_000;
 
 /**
  * Tells the data provider when it may forget a check's one-time key, since it limits the open ones. Never throws: the
- * key of an older or unreachable provider just lasts its usual time.
+ * key of an unreachable provider just lasts its usual time.
  */
 export async function expireKey(
   { fetch, logger }: CheckClient,
@@ -15,7 +15,7 @@ export async function expireKey(
 ): Promise<void> {
   try {
     const provider = createDomainClient({ url: providerUrl, fetch, timeoutMs: TIMEOUT_MS });
-    await provider.expireKey?.({ encryptionKey: key.key.encryptionKey, expiresInS });
+    await provider.expireKey({ encryptionKey: key.key.encryptionKey, expiresInS });
   } catch (error) {
     logger?.info("check.key-kept", { providerUrl, error });
   }

@@ -68,7 +68,7 @@ export async function sendAgreement(
 /** The person's keys whose identity document is the one that the asker named, in any spelling. Newest first. */
 async function listNamedKeys(
   subject: SubjectClient,
-  { request, papers: sealed, identity, ignoresTitles = false }: Invitation,
+  { request, papers: sealed, identity }: Invitation,
 ): Promise<SubjectState[]> {
   const isNamed = async ({ persons, papers }: SubjectState): Promise<boolean> => {
     const [person, own] = [persons[request.dataset], papers?.[request.dataset]];
@@ -77,7 +77,7 @@ async function listNamedKeys(
     if (own === undefined) return identity !== undefined && Boolean(person);
 
     const named = await openIdentity(sealed, own);
-    return named !== undefined && (await isSamePerson(own, named, { titles: ignoresTitles }));
+    return named !== undefined && (await isSamePerson(own, named));
   };
 
   const found = [];

@@ -97,7 +97,8 @@ async function createCheck(
   const deadline = Math.min(unixSeconds(context.clock) + expiresInS, draft.key.key.expiry, staleAt);
 
   const { publicKey: replyKey, privateKey } = generateEncryptionKeyPair();
-  // Anyone with the link could test guesses against the identity hash. Only released web apps need it.
+  // Anyone with the link could test guesses against the identity hash. Only the web app needs it, for a key that
+  // was stored without ID details.
   const person = page.isHosted ? generateSubjectNonce() : personOf(identityDocument);
   const blank = buildConsentRequest({ ...draft, person, subjectKey: [0n, 0n], root: 0n });
   const request = consentRequestToJson(blank);
@@ -106,6 +107,7 @@ async function createCheck(
     request,
     papers: await sealIdentity(identityDocument),
     identity: page.isHosted && (await sealNamedIdentity(identityDocument, { request: blank, replyKey })),
+    // Without it, a 0.6.0 consent page takes most titles for part of the name.
     ignoresTitles: true,
     replyKey,
     deadline,

@@ -107,8 +107,11 @@ export function memoryRelays(
     async putPresence() {
       return accepted;
     },
+    async putTerms() {
+      throw new Error("These relays keep no terms.");
+    },
     async listTerms() {
-      return terms;
+      return [];
     },
     async listProfiles() {
       requireUp();

@@ -48,7 +48,8 @@ async function createJob(): Promise<UnpaidJob> {
     const terms = { provider: address, price: BigInt(1_000 + index), encryptionKey };
     const offer = buildOffer({ ...terms, jobId });
     const signature = await sign({ hash: offerDigest(offer, testDomain) });
-    const body = await sealOffer({ offer, signature, agent: address }, encryptionKey, address, testDomain);
+    const document = { offer, signature, agent: address, panelRule: { deny: [], require: [] } };
+    const body = await sealOffer(document, encryptionKey, address, testDomain);
     offers.push(buildSignedOffer({ ...terms, signature }));
     envelopes.push({ kind: "offer", topic: jobId, sender: address, body } as Envelope);
   }

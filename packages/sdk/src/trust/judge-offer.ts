@@ -7,6 +7,8 @@ import { applyHistoryRule } from "./unread-jobs.ts";
 
 /** The context for judging an offer. */
 export type OfferFacts = {
+  /** The offer doesn't say which panels its provider stays on, so that one could decline after payment. */
+  readonly lacksPanelRule?: boolean | undefined;
   readonly request: Request;
   /** Why the market would reject it right now. */
   readonly faults: readonly (keyof typeof OfferFault)[];
@@ -88,6 +90,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   // A provider on probation can still be a shadow, so this fault narrows the roles instead of refusing the offer.
   for (const fault of facts.faults) if (fault !== "OnProbation") against.push(faultReasons[fault]);
   if (offer.expiry <= facts.now && !facts.faults.includes("Expired")) against.push(faultReasons.Expired);
+  if (facts.lacksPanelRule) against.push("its agent is too old, so its provider has to upgrade Quorate");
 
   // The market's fault for the signer is more specific.
   const problem =

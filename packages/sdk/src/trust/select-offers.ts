@@ -17,8 +17,6 @@ export type JudgedOffer = {
   readonly judgement: OfferJudgement;
   /** The panels that its provider stays on. No other is selected. */
   readonly panelRule?: PanelRule | undefined;
-  /** The likely rule of a provider that states none. It's followed if that leaves a panel. */
-  readonly assumedRule?: PanelRule | undefined;
   readonly newcomer?: OfferFacts["newcomer"];
 };
 
@@ -80,7 +78,7 @@ export function selectOffers(params: {
     .sort((a, b) => compareOffers(a, b, jobId, rank));
   const bids = toBids(ranked, params.policy.onePlacePerOrganization);
 
-  const voters = selectVoters(bids, request);
+  const voters = searchPanel(bids, request);
   const seats = voters.slice(0, request.seats);
   const spares = voters.slice(request.seats);
   const complete = seats.length === request.seats;
@@ -165,14 +163,6 @@ function toBids(ranked: readonly JudgedOffer[], perOrganization: boolean): reado
 
 function accepts({ roles }: Bid, role: number): boolean {
   return (roles & role) !== 0;
-}
-
-function selectVoters(bids: readonly Bid[], shape: PanelShape): readonly Bid[] {
-  if (bids.every(({ assumedRule }) => assumedRule === undefined)) return searchPanel(bids, shape);
-
-  const assumed = bids.map((bid) => ({ ...bid, panelRule: bid.panelRule ?? bid.assumedRule, bid }));
-  const safest = searchPanel(assumed, shape);
-  return safest.length >= shape.seats ? safest.map(({ bid }) => bid) : searchPanel(bids, shape);
 }
 
 function selectShadows(

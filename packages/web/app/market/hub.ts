@@ -107,8 +107,7 @@ type Message =
       readonly isCurrent: boolean;
       readonly problem: Problem | undefined;
       readonly index: IndexUse | undefined;
-      /** Absent from a tab with an older version. */
-      readonly warnings?: readonly ChainWarning[];
+      readonly warnings: readonly ChainWarning[];
       /** Browsers slow down a hidden tab's timers, though it still answers. */
       readonly isHidden?: boolean;
       /** A reorg removed blocks, so the model must be rebuilt. */
@@ -447,7 +446,7 @@ export class MarketHub {
       isCurrent: message.isCurrent,
       problem: message.problem,
       index: message.index,
-      warnings: message.warnings ?? [],
+      warnings: message.warnings,
       ...(isNew && { head: { ...head, heardAt: performance.now() } }),
     });
     void this.#read(message.cursor, message.wasRolledBack);

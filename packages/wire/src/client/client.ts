@@ -19,7 +19,6 @@ import { createBlockCalls } from "./blocks.ts";
 import { watchClocks } from "./clocks.ts";
 import { createFanOut } from "./fan-out.ts";
 import {
-  isMissingRoute,
   keepConfirmed,
   newestRecords,
   newestTerms,
@@ -147,11 +146,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       const json = JSON.stringify(encodeTerms(statement));
       assertSize(json, MAX_PROFILE_BYTES, "INVALID_PROFILE", "statement of terms");
       return writeAll("The terms", signal, async (url, inner) => {
-        try {
-          await send("PUT", routeUrl(url, routes.putTerms, { provider: statement.provider }), json, inner);
-        } catch (error) {
-          if (!isMissingRoute(error)) throw error;
-        }
+        await send("PUT", routeUrl(url, routes.putTerms, { provider: statement.provider }), json, inner);
       });
     },
 

@@ -1,4 +1,4 @@
-import { type Address, isQuorateError, type MarketDomain } from "@quorate/core/internal";
+import type { Address, MarketDomain } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import { assertFresh } from "../envelope.ts";
 import { MAX_CLOCK_SKEW_S, MAX_PAGE_PROFILES, MAX_PRESENCE_LIFETIME_S, MAX_PROFILE_BYTES } from "../limits.ts";
@@ -115,31 +115,19 @@ export async function readProfiles(request: ProfileRequest): Promise<readonly Si
   return records;
 }
 
-/**
- * Reads all unexpired terms from one relay, by lowercase provider address. Signers aren't checked yet. Empty if the
- * relay doesn't support terms.
- */
+/** Reads all unexpired terms from one relay, by lowercase provider address. Signers aren't checked yet. */
 export async function readTermsList(request: ProfileRequest): Promise<ReadonlyMap<string, TermsStatement>> {
   const found = new Map<string, TermsStatement>();
   const pageOf = (json: unknown) => {
     const { data } = termsPageSchema.safeParse(json);
     return data && { items: data.terms, next: data.next };
   };
-  try {
-    await readPages(request, routes.getTerms, pageOf, (item) => {
-      const { data } = termsStatementSchema.safeParse(item);
-      if (data !== undefined && data.expiry > request.nowS && isFresh(data, request.nowS))
-        found.set(data.provider.toLowerCase(), data);
-    });
-  } catch (error) {
-    if (!isMissingRoute(error)) throw error;
-  }
+  await readPages(request, routes.getTerms, pageOf, (item) => {
+    const { data } = termsStatementSchema.safeParse(item);
+    if (data !== undefined && data.expiry > request.nowS && isFresh(data, request.nowS))
+      found.set(data.provider.toLowerCase(), data);
+  });
   return found;
-}
-
-/** Checks whether an error means that the relay is too old to have a route. */
-export function isMissingRoute(error: unknown): boolean {
-  return isQuorateError(error) && error.details?.status === 404 && error.code !== "PROFILE_NOT_FOUND";
 }
 
 /** Selects each provider's newest terms that its profile authorizes, in the order of the profiles. */

@@ -150,19 +150,18 @@ export type RelayClient = {
    */
   putPresence(presence: Presence, options?: CallOptions): Promise<PublishReport>;
   /**
-   * Stores a provider's terms at every relay that knows its profile. Relays that keep no terms yet count as having
-   * accepted.
+   * Stores a provider's terms at every relay that knows its profile.
    *
    * @throws QuorateError `RELAY_PUBLISH_FAILED`
    */
-  putTerms?(statement: TermsStatement, options?: CallOptions): Promise<PublishReport>;
+  putTerms(statement: TermsStatement, options?: CallOptions): Promise<PublishReport>;
   /**
-   * Lists providers' newest valid terms, from the relays that support terms.
+   * Lists providers' newest valid terms.
    *
    * @param records From {@link RelayClient.listProfiles}. They determine who may sign.
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
-  listTerms?(records: readonly ProfileRecord[], options?: CallOptions): Promise<readonly TermsStatement[]>;
+  listTerms(records: readonly ProfileRecord[], options?: CallOptions): Promise<readonly TermsStatement[]>;
   /**
    * Lists every known provider's newest valid profile and presence, sorted by provider.
    *

@@ -48,8 +48,8 @@ export type DomainClient = {
   info(): Promise<DomainInfo>;
   /** A fresh one-time key for one question, or for one subject's message when `asker` is zero. */
   questionKey(request: KeyRequest): Promise<SignedQuestionKey>;
-  /** Ends a one-time key early. Data providers up to 0.3.0 answer `NOT_FOUND`. */
-  expireKey?(request: KeyExpiry): Promise<void>;
+  /** Ends a one-time key early. */
+  expireKey(request: KeyExpiry): Promise<void>;
   /**
    * Sends a sealed question and gets a quote. If the response is lost, the same message can be sent again.
    *

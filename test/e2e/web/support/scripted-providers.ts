@@ -72,7 +72,7 @@ export async function createProvider(
       const period = { createdAt, expiry: createdAt + PRESENCE_LIFETIME_S };
       await relays.putProfile(await signProfile({ ...period, body }, chain.account(index), domain));
       await relays.putPresence(await signPresence({ ...period, provider: address }, agent, domain));
-      await relays.putTerms?.(await signTerms({ ...period, provider: address, terms }, agent, domain));
+      await relays.putTerms(await signTerms({ ...period, provider: address, terms }, agent, domain));
     },
   };
 }

@@ -10,7 +10,7 @@ import { getRedeliveryPollMs, pickJobsToPoll } from "./redelivery-poll.ts";
 /** Delay between checks of two archived jobs. */
 const ARCHIVE_POLL_DELAY_MS = 200;
 
-/** How often all archived jobs are checked. Requesters up to 0.3.0 send no notice, and a relay may drop one. */
+/** How often all archived jobs are checked. A relay may drop a notice. */
 const SWEEP_MS = 3_600_000;
 /** Anyone can send notices. */
 const NOTICE_PAUSE_MS = 5_000;

@@ -75,8 +75,8 @@ export async function publishPresence(
       if (!isSent || misses > 0) {
         await relays.putProfile(profile, { signal });
         const statement = { ...draft, expiry: now + MAX_PRESENCE_LIFETIME_S, status, terms };
-        const stored = await relays.putTerms?.(await signTerms(statement, signer, domain), { signal });
-        sent = stored?.failed.length ? undefined : { content, at: now };
+        const stored = await relays.putTerms(await signTerms(statement, signer, domain), { signal });
+        sent = stored.failed.length > 0 ? undefined : { content, at: now };
       }
 
       const expiry = now + (status?.notReady === undefined ? (3 * HEARTBEAT_MS) / 1_000 : WITHDRAWAL_S);
@@ -88,7 +88,7 @@ export async function publishPresence(
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("presence_not_shown", { error });
-      // Relays refuse an agent's own profile until it's authorized, and older ones always do.
+      // Relays refuse an agent's own profile until it's authorized.
       waitMs = isSignedByAgent(input) ? getRetryMs(++misses) : RETRY_MS;
       sent = undefined;
     }

@@ -127,7 +127,5 @@ async function comparePerson(context: ConsentContext, link: Link, { person, pape
   if (named === undefined) return "other";
   if (personOf(named) === person) return "exact";
 
-  // A 0.3.0 asker ignores a reply that spells out an initial, and a 0.4.0 asker one with most other titles.
-  const rules = { initials: link.identity !== undefined, titles: link.ignoresTitles === true };
-  return papers !== undefined && differingParts(papers, named, rules).length === 0 ? "respelled" : "other";
+  return papers !== undefined && differingParts(papers, named).length === 0 ? "respelled" : "other";
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "@quorate/core/internal";
+import { readAuditEntries } from "../../testing/audit-entries.ts";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { FormBrowser } from "../../testing/form-browser.ts";
 import { type IssuerBehavior, startIssuer } from "../../testing/strict-issuer.ts";
-import { readAuditEntries } from "../audit.ts";
 import { createLogin, readReference } from "./login.ts";
 
 const CLIENT = {
@@ -47,20 +47,20 @@ test("a consent's audit entry says when, which login, which asker and which ques
   const { asker, statement } = check.invitation.request;
   const consent = { at: site.world.now(), signIn: { method: "login", issuer, account: "E1" }, statement };
   const assertLogged = (outcome: string): void => {
-    const [entry, ...others] = readAuditEntries(site.world.state, { since: 0, limit: 9, withUnused: true });
+    const [entry, ...others] = (await readAuditEntries(site.world.state, { since: 0, limit: 9, withUnused: true }));
     assert.partialDeepStrictEqual(entry, { reference: "E1", outcome, asker, consent });
     assert.deepEqual(others, []);
   };
 
   await Promise.all([browser.submit({ action: "agree" }), browser.submit({ action: "agree" })]);
   assertLogged("consented");
-  assert.deepEqual(readAuditEntries(site.world.state, { since: 0, limit: 9 }), [], "released callers get only queries");
+  assert.deepEqual((await readAuditEntries(site.world.state, { since: 0, limit: 9 })), [], "only queries are listed by default");
   await site.deliver();
   await check.quote();
   assertLogged("quoted");
 
   await site.world.quote();
-  assert.deepEqual(readAuditEntries(site.world.state, { since: 0, limit: 1 })[0]?.consent?.signIn, {
+  assert.deepEqual((await readAuditEntries(site.world.state, { since: 0, limit: 1 }))[0]?.consent?.signIn, {
     method: "own key",
   });
 });

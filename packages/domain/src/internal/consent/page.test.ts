@@ -247,7 +247,7 @@ describe("the consent page", () => {
     assert.equal((await site.signIn(await site.invite(), rounds[2]?.[0]?.code ?? "")).title, REVIEW);
   });
 
-  it("reads a 0.3.0 invitation, and replies with its own spelling of the name", async (t) => {
+  it("reads an invitation without an identity, and replies with its own spelling of the name", async (t) => {
     const site = await ConsentSite.start(t);
     const check = await site.invite();
     Object.assign(check.invitation, {

@@ -204,14 +204,14 @@ describe("a data provider's HTTP API", () => {
       (await world.domain.key({ dataset: world.dataset, asker: asker.address }, "lender")).key;
 
     const { encryptionKey } = await takeKey();
-    for (const expiresInS of [60, 600]) await client.expireKey?.({ encryptionKey, expiresInS });
+    for (const expiresInS of [60, 600]) await client.expireKey({ encryptionKey, expiresInS });
     await assertCode(takeKey(), "TOO_MANY_KEYS");
     world.market.mine([], 60);
     world.follow();
     await takeKey();
 
     const { message } = await world.prepare();
-    await client.expireKey?.({ encryptionKey: message.encryptionKey, expiresInS: 0 });
+    await client.expireKey({ encryptionKey: message.encryptionKey, expiresInS: 0 });
     await assertCode(world.domain.question(message), "CANNOT_ANSWER");
   });
 

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
+import { readAuditEntries } from "../../testing/audit-entries.ts";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { importPay } from "../../testing/import-pay.ts";
 import { countOnDisk, selectBlobs } from "../../testing/stored-bytes.ts";
 import { papers, World } from "../../testing/world.ts";
-import { readAuditEntries } from "../audit.ts";
 import { sumEarnings } from "../chain/accounts.ts";
 import { applyErasure } from "../erase-person.ts";
 import { applyRegistration, createCodePage, summarizeState } from "../operations.ts";
@@ -51,7 +51,7 @@ describe("erasing a person", () => {
     await world.restart();
     world.publish();
     const { subjects, datasets } = summarizeState(world.state);
-    const entries = readAuditEntries(world.state, { since: 0, limit: 9 });
+    const entries = await readAuditEntries(world.state, { since: 0, limit: 9 });
     const codes = createCodePage(world.state, { afterId: 0, all: true, codeLifeS: 60 });
     assert.deepEqual([subjects, datasets[0]?.records, codes.length], [1, 1, 1]);
     assert.deepEqual(
@@ -73,6 +73,6 @@ describe("erasing a person", () => {
     onSign = () => applyErasure(world.state, { reference: "E1" }, t.signal);
 
     await assertCode(world.domain.question(message), "CANNOT_ANSWER");
-    assert.equal(readAuditEntries(world.state, { since: 0, limit: 1 })[0]?.reason, "RECORD_UNKNOWN");
+    assert.equal((await readAuditEntries(world.state, { since: 0, limit: 1 }))[0]?.reason, "RECORD_UNKNOWN");
   });
 });

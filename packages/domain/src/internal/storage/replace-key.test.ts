@@ -3,11 +3,11 @@ import { describe, it } from "node:test";
 import { openCipher } from "@quorate/proofs/internal";
 import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
+import { readAuditEntries } from "../../testing/audit-entries.ts";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { importPay } from "../../testing/import-pay.ts";
 import { countOnDisk, selectBlobs } from "../../testing/stored-bytes.ts";
 import { World } from "../../testing/world.ts";
-import { readAuditEntries } from "../audit.ts";
 import { applyErasure } from "../erase-person.ts";
 import { domainStatus, replaceAgentKey } from "../offline.ts";
 import { summarizeState } from "../operations.ts";
@@ -40,7 +40,7 @@ describe("replacing the agent's key", () => {
     await world.work();
     const earlier = await agree();
     createErasures(world.state).add(["E9"], undefined);
-    const audit = readAuditEntries(world.state, { since: 0, limit: 9, withViews: true });
+    const audit = await readAuditEntries(world.state, { since: 0, limit: 9, withViews: true });
 
     const tables = world.state.db
       .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' AND name <> 'meta'")
@@ -52,7 +52,10 @@ describe("replacing the agent's key", () => {
     assert.equal(countOnDisk(world, old), 0);
     await replaceKey(world, 2);
 
-    assert.deepEqual(readAuditEntries(world.state, { reference: "E1", since: 0, limit: 9, withViews: true }), audit);
+    assert.deepEqual(
+      await readAuditEntries(world.state, { reference: "E1", since: 0, limit: 9, withViews: true }),
+      audit,
+    );
     const [record] = (await world.records()).records;
     assert.deepEqual([record?.values, record?.used], [[5_200_000n], 1]);
     await assertCode(earlier.quote(), "CANNOT_ANSWER");

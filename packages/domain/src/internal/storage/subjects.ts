@@ -425,12 +425,8 @@ export function getIdentityKey({ birthDate, documentNumber }: IdentityDocument):
 }
 
 /** Lists the parts in which two identity documents differ. Handles Chinese names too. */
-export function differingParts(
-  one: IdentityDocument,
-  other: IdentityDocument,
-  rules: { readonly initials?: boolean; readonly titles?: boolean } = {},
-): readonly IdentityField[] {
-  return compareIdentities(one, other, { romanize: romanizeChinese, ...rules });
+export function differingParts(one: IdentityDocument, other: IdentityDocument): readonly IdentityField[] {
+  return compareIdentities(one, other, { romanize: romanizeChinese });
 }
 
 /** Whether two subjects' ID details match in every part. */

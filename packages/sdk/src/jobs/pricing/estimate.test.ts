@@ -23,7 +23,7 @@ function createClient(prices: readonly bigint[] | Error, policy: object = {}): P
     }));
   };
   return {
-    relays: { listProfiles } as unknown as RelayClient,
+    relays: { listProfiles, listTerms: async () => [] } as unknown as RelayClient,
     trustPolicy: parseTrustPolicy({ version: 1, ...policy }),
   };
 }

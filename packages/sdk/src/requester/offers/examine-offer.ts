@@ -53,10 +53,8 @@ export type ReceivedOffer =
       /** Evidence beyond a single RPC endpoint. Absent if the offer is rejected anyway. */
       readonly backing?: OfferBacking | undefined;
       readonly judgement: OfferJudgement;
-      /** The panels that its provider stays on. Agents up to 0.3.0 don't say. */
+      /** The panels that its provider stays on. An offer that doesn't say is rejected. */
       readonly panelRule?: PanelRule | undefined;
-      /** For those, the rule that `provider setup` writes in this market. */
-      readonly assumedRule?: PanelRule | undefined;
       readonly newcomer?: OfferFacts["newcomer"];
       readonly newcomerDoubt?: OfferFacts["newcomerDoubt"];
       /** The track record that it was judged by. */
@@ -132,10 +130,10 @@ async function judgeOpened(
   const facts = await readProviderFacts(context, request, offer, faults);
   const newcomer = await classifyNewcomer(context, record, offer, faults);
   const history = await findHistory(context, record, offer, faults);
-  const assumedRule = opened.panelRule === undefined ? getSetupRule(context) : undefined;
 
   const known: OfferFacts = {
     ...newcomer,
+    lacksPanelRule: opened.panelRule === undefined,
     request,
     faults,
     onProbation: facts.onProbation,
@@ -143,7 +141,7 @@ async function judgeOpened(
     now: estimateChainTime(context),
   };
 
-  const received = { ...opened, kind: "offer" as const, faults, facts, ...newcomer, history, assumedRule };
+  const received = { ...opened, kind: "offer" as const, faults, facts, ...newcomer, history };
   const judgement = judgeOffer(policy, offer, known);
   // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
@@ -184,11 +182,6 @@ async function findHistory(
 
 function isListed({ policy }: RequesterContext, provider: Address): boolean {
   return [...policy.allow, ...policy.deny].some((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
-}
-
-function getSetupRule({ roster }: RequesterContext): PanelRule | undefined {
-  const known = roster?.foundingProviders?.map(({ provider }) => provider.toLowerCase() as Address) ?? [];
-  return known.length === 0 ? undefined : { known, deny: [], require: [] };
 }
 
 /** Bounds how long a lagging endpoint's answer is kept on a chain without new blocks. */

@@ -12,7 +12,7 @@ test("a provider that asks more than the maximum price isn't waited for", async 
     profile: { provider: testAddress(index + 1), body: { engines: [], prices: [{ token: job.request.token, from }] } },
     presence: { expiry: 2 ** 40 },
   }));
-  const relays = { listProfiles: async () => records } as unknown as RelayClient;
+  const relays = { listProfiles: async () => records, listTerms: async () => [] } as unknown as RelayClient;
 
   const bidders = await findBidders(relays, parseTrustPolicy({ version: 1, accept: "anyone" }), undefined, job);
   assert.deepEqual(bidders, [testAddress(1)]);

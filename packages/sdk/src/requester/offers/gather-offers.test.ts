@@ -51,7 +51,7 @@ function createFakeRequester(
 
 function createFakeRelays(online: readonly number[] = []): RelayClient {
   const records = online.map((index) => ({ profile: { provider: testAddress(index) }, presence: { expiry: 2 ** 40 } }));
-  return { listProfiles: async () => records } as unknown as RelayClient;
+  return { listProfiles: async () => records, listTerms: async () => [] } as unknown as RelayClient;
 }
 
 /** Collects under a trust policy, on a clock that runs as fast as it can. */

@@ -42,7 +42,7 @@ export async function listProviders(
   const records = await relays.listProfiles(options);
   if (records.length === 0) return [];
 
-  const statements = await (relays.listTerms?.(records, options) ?? Promise.resolve([])).catch(() => {
+  const statements = await relays.listTerms(records, options).catch(() => {
     if (signal?.reason?.name !== "TimeoutError") signal?.throwIfAborted();
     // Terms are optional: they only save waiting time.
     return [];
