@@ -1,6 +1,6 @@
 // Hashes by which the SDK recognizes deployed contracts. Their bytecode is large, and partly under the GPL.
 import { type Hex, keccak256 } from "viem";
-import { releasedVerifiers } from "../../packages/receipt-check/src/legacy/released-verifiers.ts";
+import { malleableVerifiers } from "../../packages/receipt-check/src/malleable-verifiers.ts";
 
 type Code = { readonly bytecode: string; readonly deployedBytecode: string };
 
@@ -22,7 +22,7 @@ export const ${name}Build: Build = {
   });
   const hashes = [
     ...verifiers.map(({ deployedBytecode }) => keccak256(deployedBytecode as Hex)),
-    ...Object.values(releasedVerifiers).map(({ codeHash }) => codeHash),
+    ...Object.values(malleableVerifiers).map(({ codeHash }) => codeHash),
   ];
 
   return `import type { Build } from "../build.ts";

@@ -55,7 +55,6 @@ export { signXEdDsa, verifyXEdDsa } from "./crypto/xeddsa.ts";
 export type { ErrorCode } from "./errors.ts";
 export { isDiskFull } from "./files/disk-full.ts";
 export * from "./index.ts";
-export { findSpacedNamesInUse } from "./legacy/spaced-names.ts";
 export { type LogFields, silentLogger } from "./logger.ts";
 export {
   type Block,
@@ -116,6 +115,7 @@ export {
 export { type ProgramResult, readProgramResult } from "./packaging/program-result.ts";
 export { completePackage, readSharedFile, shareFile } from "./packaging/shared-file.ts";
 export { isSpacedFileName } from "./packaging/spaced-names.ts";
+export { findSpacedNamesInUse } from "./packaging/spaced-names-in-use.ts";
 export { readTaskResults, type TaskResult } from "./packaging/task-results.ts";
 export { isAmount, MAX_AMOUNT, shareOf } from "./parsing/amounts.ts";
 export { canonicalJson, readJson } from "./parsing/canonical-json.ts";

@@ -3,7 +3,7 @@
 import { isLocalChain } from "@quorate/chain";
 import type { Hex } from "viem";
 import type { VerificationPoints } from "./internal/verification-key.ts";
-import { releasedVerifiers } from "./legacy/released-verifiers.ts";
+import { malleableVerifiers } from "./malleable-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 import type { KeyRisk } from "./verdict.ts";
 import { developmentVerifiers, type VerificationKeys, verificationKeyFor } from "./verifiers.ts";
@@ -35,7 +35,7 @@ export function assessKey(circuit: Circuit, key: VerificationPoints | undefined)
 
   // Delta is gamma until someone adds a secret.
   const testKey = verificationKeyOf(circuit);
-  const publicDeltas = [testKey.delta, releasedVerifiers[circuit].delta, key.gamma];
+  const publicDeltas = [testKey.delta, malleableVerifiers[circuit].delta, key.gamma];
   if (publicDeltas.some(([x]) => String(x) === String(key.delta[0]))) return "test-keys";
   if (key.alpha[0] === testKey.alpha[0]) return "development-phase-1";
 

@@ -4,7 +4,7 @@ import * as z from "zod/mini";
 import { codeHashes } from "./generated/code-hashes.ts";
 import { parseWith, word } from "./internal/json.ts";
 import type { VerificationPoints } from "./internal/verification-key.ts";
-import { releasedVerifiers } from "./legacy/released-verifiers.ts";
+import { malleableVerifiers } from "./malleable-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 import { isUsableKey, verificationKeyOf } from "./verify.ts";
 
@@ -23,8 +23,8 @@ export type VerificationKeys = Readonly<Partial<Record<Circuit, VerificationPoin
  * for them, so they're only for local chains and testnets.
  */
 export const developmentVerifiers: KnownVerifiers = {
-  "sealed-answer": [codeHashes["sealed-answer"], releasedVerifiers["sealed-answer"].codeHash],
-  scorecard: [codeHashes.scorecard, releasedVerifiers.scorecard.codeHash],
+  "sealed-answer": [codeHashes["sealed-answer"], malleableVerifiers["sealed-answer"].codeHash],
+  scorecard: [codeHashes.scorecard, malleableVerifiers.scorecard.codeHash],
 };
 
 /**
@@ -43,7 +43,7 @@ export function verificationKeyFor(
   if (ofVerifier !== undefined) return ofVerifier;
   if (named?.[circuit] !== undefined) return named[circuit];
   if (wanted === codeHashes[circuit]) return verificationKeyOf(circuit);
-  return wanted === releasedVerifiers[circuit].codeHash ? releasedVerifiers[circuit] : undefined;
+  return wanted === malleableVerifiers[circuit].codeHash ? malleableVerifiers[circuit] : undefined;
 }
 
 /**
@@ -51,7 +51,7 @@ export function verificationKeyFor(
  * mean nothing without their proof.
  */
 export function isNonMalleable(circuit: Circuit, codeHash: Hex): boolean {
-  return codeHash.toLowerCase() !== releasedVerifiers[circuit].codeHash;
+  return codeHash.toLowerCase() !== malleableVerifiers[circuit].codeHash;
 }
 
 const g1 = z.tuple([word, word, z.literal("1")]);

@@ -5,7 +5,7 @@ import { bn254 } from "@noble/curves/bn254.js";
 import { assertCode, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { FIELD_MODULUS } from "./field.ts";
-import { releasedVerifiers } from "./legacy/released-verifiers.ts";
+import { malleableVerifiers } from "./malleable-verifiers.ts";
 import { mockProof, mockVerificationKey } from "./mock/proofs.ts";
 import { developmentVerifiers, isNonMalleable, parseVerificationKey, verificationKeyFor } from "./verifiers.ts";
 import { type ProofWords, type Signals, verificationKeyOf, verifyProof } from "./verify.ts";
@@ -57,7 +57,7 @@ test("a verifier's key is the one for its code hash, then for its circuit, then 
   assert.equal(verificationKeyFor("scorecard", current, named), named.scorecard);
 
   const builtIn = [current, first, testHash(1)].map((hash) => verificationKeyFor("scorecard", hash));
-  assert.deepEqual(builtIn, [verificationKeyOf("scorecard"), releasedVerifiers.scorecard, undefined]);
+  assert.deepEqual(builtIn, [verificationKeyOf("scorecard"), malleableVerifiers.scorecard, undefined]);
   assert.deepEqual([isNonMalleable("scorecard", current), isNonMalleable("scorecard", first)], [true, false]);
 });
 

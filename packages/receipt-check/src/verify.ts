@@ -2,7 +2,7 @@ import { bn254 } from "@noble/curves/bn254.js";
 import { FIELD_MODULUS } from "./field.ts";
 import { verificationKeys } from "./generated/verification-keys.ts";
 import type { G1Words, G2Words, VerificationKey, VerificationPoints } from "./internal/verification-key.ts";
-import { releasedVerifiers } from "./legacy/released-verifiers.ts";
+import { malleableVerifiers } from "./malleable-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 
 /**
@@ -38,7 +38,7 @@ export async function verifyProof(
 ): Promise<boolean> {
   if (key !== undefined) return checkPairing(proof, signals, key);
   return (
-    checkPairing(proof, signals, verificationKeyOf(circuit)) || checkPairing(proof, signals, releasedVerifiers[circuit])
+    checkPairing(proof, signals, verificationKeyOf(circuit)) || checkPairing(proof, signals, malleableVerifiers[circuit])
   );
 }
 

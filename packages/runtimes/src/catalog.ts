@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { download } from "./download.ts";
 import { described, locations } from "./generated/runtimes.ts";
-import { needsBackports } from "./legacy/needs-backports.ts";
+import { needsBackports } from "./needs-backports.ts";
 import type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
 import { unpackFile } from "./unpack-file.ts";
 

@@ -9,9 +9,9 @@ import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/
 import type { TableMapping } from "@quorate/tables/internal";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/request/origins.ts";
-import { needsBundling } from "../legacy/needs-bundling.ts";
 import { findAnyProgram } from "./added-programs.ts";
 import { adviseForLink } from "./link-columns.ts";
+import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
 

@@ -3,13 +3,13 @@ import { createHash } from "node:crypto";
 import type { OwnTables } from "@quorate/cluster/internal";
 import { FatalError } from "@quorate/core";
 import { type Kysely, sql } from "kysely";
-import { deleteReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";
 import { type Connection, selectLastSeq, setLastSeq } from "./database.ts";
 import { migrate } from "./migrations.ts";
 import { makePlaceholder, markAsCopy, readCopyVersion } from "./placeholder.ts";
 import { analyze, changeSchema, docsPath, getSchemaName, upgradeSchema } from "./postgres-schema.ts";
 import { connectFile, dropTables, inFileTransaction, upgradeFile } from "./sqlite.ts";
 import type { Tables } from "./tables.ts";
+import { deleteTextStore, lockTextStore } from "./version-3-store.ts";
 
 /** Each table's primary key, in an order that satisfies the foreign keys. Triggers rebuild the counters. */
 const KEYS: { readonly [Table in Exclude<keyof Tables, "usage">]: readonly (keyof Tables[Table])[] } = {
@@ -36,8 +36,8 @@ export const relayTables: OwnTables = {
     const upload = async (remote: Connection): Promise<void> => {
       // An interrupted move may have left either.
       await sql`DROP SCHEMA IF EXISTS ${sql.id(schema)} CASCADE`.execute(remote.query);
-      const released = await lockReleasedStore(remote, link.id);
-      if (released !== undefined) await deleteReleasedStore(remote, released);
+      const stored = await lockTextStore(remote, link.id);
+      if (stored !== undefined) await deleteTextStore(remote, stored);
       await migrate(remote, schema);
       await copyTables(connectFile(file), remote);
       await analyze(remote);

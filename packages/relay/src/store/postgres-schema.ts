@@ -2,7 +2,7 @@
 import { connectSession, databaseError, databaseName, type Link } from "@quorate/cluster/internal";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { sql } from "kysely";
-import { importReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";
+import { importTextStore, lockTextStore } from "./version-3-store.ts";
 import { type Connection, createConnection } from "./database.ts";
 import { migrate } from "./migrations.ts";
 
@@ -84,11 +84,11 @@ export async function upgradeSchema(connection: Connection, link: Link, copyVers
   const schema = getSchemaName(link);
   const found = await sql`SELECT FROM pg_namespace WHERE nspname = ${schema}`.execute(connection.query);
   if (found.rows.length > 0) return await migrate(connection, schema);
-  const released = await lockReleasedStore(connection, link.id);
-  if (released === undefined) throw createEmptyError(link);
-  if (released.version < copyVersion) throw createBehindError();
+  const stored = await lockTextStore(connection, link.id);
+  if (stored === undefined) throw createEmptyError(link);
+  if (stored.version < copyVersion) throw createBehindError();
   await migrate(connection, schema);
-  await importReleasedStore(connection, released);
+  await importTextStore(connection, stored);
   await analyze(connection);
 }
 

@@ -2,7 +2,7 @@ import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { FatalError } from "@quorate/core";
 import { inTransaction } from "@quorate/service/internal";
 import type { Compilable, CompiledQuery } from "kysely";
-import { importReleasedFile, setAsideReleasedTables } from "../legacy/released-store.ts";
+import { importVersion3File, setAsideVersion3Tables } from "./version-3-store.ts";
 import { Conflict, type Connection, createConnection, type Database } from "./database.ts";
 import { migrate } from "./migrations.ts";
 
@@ -45,9 +45,9 @@ export async function upgradeFile(file: DatabaseSync): Promise<void> {
   const isReleased = version > 0 && version < FILE_VERSION;
   const connection = connectFile(file);
   await inFileTransaction(file, async () => {
-    if (isReleased) setAsideReleasedTables(file);
+    if (isReleased) setAsideVersion3Tables(file);
     await migrate(connection);
-    if (isReleased) await importReleasedFile(file, connection);
+    if (isReleased) await importVersion3File(file, connection);
     if (version < FILE_VERSION) file.exec(`PRAGMA user_version = ${FILE_VERSION}`);
   });
   if (isReleased) file.exec("PRAGMA wal_checkpoint(TRUNCATE)");

@@ -1,5 +1,5 @@
-import { isSafeFileName } from "../packaging/manifest.ts";
-import { isSpacedFileName, toUnderscores } from "../packaging/spaced-names.ts";
+import { isSafeFileName } from "./manifest.ts";
+import { isSpacedFileName, toUnderscores } from "./spaced-names.ts";
 
 const CODE_FILE = /\.([cm]?js|py|rb|lua|sql)$/i;
 

@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { Hex } from "@quorate/core/internal";
 import { decodeState } from "@quorate/service/internal";
 import { sql } from "kysely";
-import { type Connection, setLastSeq } from "../store/database.ts";
+import { type Connection, setLastSeq } from "./database.ts";
 
 /** The released tables, with their columns in the order of the table of text. Counters are recomputed. */
 const COLUMNS = {
@@ -82,7 +82,7 @@ async function importProfiles({ query }: Connection, rows: readonly Rows["profil
 }
 
 /** Renames a released file's tables, and drops the rest, so that the new tables can be created. */
-export function setAsideReleasedTables(file: DatabaseSync): void {
+export function setAsideVersion3Tables(file: DatabaseSync): void {
   const objects = file.prepare(
     "SELECT type, name FROM sqlite_schema WHERE name NOT GLOB 'sqlite_*' ORDER BY type = 'table'",
   );
@@ -92,8 +92,8 @@ export function setAsideReleasedTables(file: DatabaseSync): void {
   }
 }
 
-/** Imports and drops the tables that {@link setAsideReleasedTables} renamed. */
-export async function importReleasedFile(file: DatabaseSync, connection: Connection): Promise<void> {
+/** Imports and drops the tables that {@link setAsideVersion3Tables} renamed. */
+export async function importVersion3File(file: DatabaseSync, connection: Connection): Promise<void> {
   function* read<T extends Table>(table: T): Iterable<Rows[T][]> {
     if (file.prepare("SELECT 1 FROM sqlite_schema WHERE name = ?").get(`released_${table}`) === undefined) return;
     // The first column is the primary key in all but `named`, which is small enough to read at once.
@@ -109,16 +109,16 @@ export async function importReleasedFile(file: DatabaseSync, connection: Connect
 }
 
 /** A relay's row in `quorate.store`. */
-export type ReleasedStore = { readonly id: number; readonly version: number; readonly counters: string | null };
+export type TextStore = { readonly id: number; readonly version: number; readonly counters: string | null };
 
 /** Finds a relay's data in the table of text, and blocks released processes from writing until the transaction ends. */
-export async function lockReleasedStore({ query }: Connection, folder: string): Promise<ReleasedStore | undefined> {
-  const select = sql<ReleasedStore>`SELECT id, version, counters FROM quorate.store WHERE folder = ${folder} FOR UPDATE`;
+export async function lockTextStore({ query }: Connection, folder: string): Promise<TextStore | undefined> {
+  const select = sql<TextStore>`SELECT id, version, counters FROM quorate.store WHERE folder = ${folder} FOR UPDATE`;
   return (await select.execute(query)).rows[0];
 }
 
 /** Imports the rows, and deletes the store. */
-export async function importReleasedStore(connection: Connection, { id, counters }: ReleasedStore): Promise<void> {
+export async function importTextStore(connection: Connection, { id, counters }: TextStore): Promise<void> {
   async function* read<T extends Table>(table: T): AsyncIterable<Rows[T][]> {
     const columns = COLUMNS[table].split(" ");
     for (let after = ""; ; ) {
@@ -136,11 +136,11 @@ export async function importReleasedStore(connection: Connection, { id, counters
   }
   const { sequences = [] } = JSON.parse(counters ?? "{}") as { sequences?: { name: string; seq: number }[] };
   await importRows(connection, read, sequences.find(({ name }) => name === "messages")?.seq ?? 0);
-  await deleteReleasedStore(connection, { id });
+  await deleteTextStore(connection, { id });
 }
 
 /** Released processes check that their store exists before each write, so this also stops them. */
-export async function deleteReleasedStore({ query }: Connection, { id }: Pick<ReleasedStore, "id">): Promise<void> {
+export async function deleteTextStore({ query }: Connection, { id }: Pick<TextStore, "id">): Promise<void> {
   await sql`DELETE FROM quorate.row WHERE store = ${id}`.execute(query);
   await sql`DELETE FROM quorate.store WHERE id = ${id}`.execute(query);
 }

@@ -1,8 +1,8 @@
 // The first release's verifiers and development keys, for reading answers and receipts from markets that use them.
 // Their ciphertexts are malleable, so they mean nothing without their proof.
 import type { Hex } from "viem";
-import type { VerificationKey } from "../internal/verification-key.ts";
-import type { Circuit } from "../statement.ts";
+import type { VerificationKey } from "./internal/verification-key.ts";
+import type { Circuit } from "./statement.ts";
 
 /** The points that don't depend on the circuit. */
 const common: Pick<VerificationKey, "alpha" | "beta" | "gamma"> = {
@@ -33,7 +33,7 @@ const common: Pick<VerificationKey, "alpha" | "beta" | "gamma"> = {
 };
 
 /** Verification keys with the code hashes of their verifiers, by circuit. */
-export const releasedVerifiers: Readonly<Record<Circuit, VerificationKey & { readonly codeHash: Hex }>> = {
+export const malleableVerifiers: Readonly<Record<Circuit, VerificationKey & { readonly codeHash: Hex }>> = {
   "sealed-answer": {
     codeHash: "0x5a934585a1419cf025f33d8cc7d87cf7059e03ab635f6ae4482db34477c08748",
     provingKeySha256: "8b054a41b4db5a90a0fe67af4a7a3df47c342dbeb447e80142349edeb5a38bf4",

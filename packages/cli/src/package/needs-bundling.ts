@@ -3,7 +3,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join, parse, resolve } from "node:path";
 import { stripComments } from "@quorate/core/internal";
 import { expandData, parseNamedFile } from "@quorate/sdk/internal/node";
-import type { PackageOptions } from "../package/package-options.ts";
+import type { PackageOptions } from "./package-options.ts";
 
 const COMMENT_LINE = /^[ \t]*(\/\/|\/?\*).*/gm;
 /** Captures the package's name in an import of `name`, `name/file` or `@scope/name`. */
