@@ -16,7 +16,7 @@ export const siteFolder: string = join(root, "dist", "docs");
 /** Only the site has this page. */
 const ATTACK_INDEX = "docs/security/attacks.md";
 
-/** Pages that errors of earlier releases name in `docsPath`, and where their topics are now. */
+/** Addresses that links may still have, and where their topics are now. */
 const MOVED_PAGES = {
   "guides/domain.html": "operate/data-provider.html",
   "guides/relay.html": "operate/servers.html#run-a-relay",

@@ -27,7 +27,7 @@ export type ChainProfile = {
 /** How fast a chain is, and how long to wait on it. Block counts are derived from this. */
 export type Timing = {
   readonly blockMs: number;
-  /** The block time that settings from earlier versions assume, if it has changed since. */
+  /** The block time that saved settings may assume, if it has changed since. */
   readonly formerBlockMs?: number;
   /** The chain only makes blocks for transactions, so they can be much further apart. */
   readonly isOnDemand?: boolean;

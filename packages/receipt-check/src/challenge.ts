@@ -93,7 +93,7 @@ function findProblem(challenge: Challenge | undefined, url: URL): string | undef
   if (back !== undefined)
     return back === url.href ? undefined : `the link returns to ${url.href}, and it names another address`;
 
-  // Sites written for earlier releases name only their host.
+  // A challenge without `back` names only its host.
   const isSameHost =
     new URL(`${url.protocol}//${party}`).host === url.host || (party === url.hostname && isLoopback(url));
   if (isSameHost && PLAIN_PAGE.test(url.pathname + url.search)) return undefined;

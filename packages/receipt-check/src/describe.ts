@@ -7,7 +7,7 @@ import { questionPhrases } from "./words.ts";
 /** The thousands separator. Half the world would read a comma or period as a decimal mark. */
 const GAP = "\u202f";
 
-/** Programs store and compare these sentences, so they stay as they were released. */
+/** Programs store and compare these sentences, so they don't change. */
 const wording: Wording = {
   ...questionPhrases,
   relations: (name, first, second) => ({

@@ -1,5 +1,5 @@
-// The first release's verifiers and development keys, for reading answers and receipts from markets that use them.
-// Their ciphertexts are malleable, so they mean nothing without their proof.
+// Verifiers with malleable ciphertexts, and their development keys, for reading answers and receipts from markets that
+// use them. Such a ciphertext means nothing without their proof.
 import type { Hex } from "viem";
 import type { VerificationKey } from "./internal/verification-key.ts";
 import type { Circuit } from "./statement.ts";

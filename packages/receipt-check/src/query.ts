@@ -70,8 +70,8 @@ export function cipherOf(answer: boolean, k: bigint, query: bigint): bigint {
 /** Options of {@link openCipher}. */
 export type OpenCipherOptions = {
   /**
-   * Whether this ciphertext's proof was verified. If so, the first release's malleable ciphertexts are accepted too:
-   * there, true was false plus one. Default: false.
+   * Whether this ciphertext's proof was verified. If so, malleable ciphertexts are accepted too: there, true is false
+   * plus one. Default: false.
    */
   readonly isProven?: boolean | undefined;
 };

@@ -19,7 +19,7 @@ export type VerificationKeys = Readonly<Partial<Record<Circuit, VerificationPoin
   Readonly<Record<Hex, VerificationPoints>>;
 
 /**
- * Code hashes of the development verifiers: the current ones first, then the first release's. Anyone can forge proofs
+ * Code hashes of the development verifiers: the current ones first, then the malleable ones. Anyone can forge proofs
  * for them, so they're only for local chains and testnets.
  */
 export const developmentVerifiers: KnownVerifiers = {
@@ -47,8 +47,8 @@ export function verificationKeyFor(
 }
 
 /**
- * Checks whether a verifier's ciphertexts can't be altered without the answer key. The first release's can, so they
- * mean nothing without their proof.
+ * Checks whether a verifier's ciphertexts can't be altered without the answer key. Those that can mean nothing without
+ * their proof.
  */
 export function isNonMalleable(circuit: Circuit, codeHash: Hex): boolean {
   return codeHash.toLowerCase() !== malleableVerifiers[circuit].codeHash;

@@ -28,7 +28,7 @@ export function verificationKeyOf(circuit: Circuit): VerificationKey {
  * It also rejects points at infinity, which no honest proof contains. It never throws for invalid numbers.
  *
  * @param signals The public signals, in the contracts' order.
- * @param key Default: that of {@link verificationKeyOf}, or the first release's.
+ * @param key Default: that of {@link verificationKeyOf}, or the malleable verifier's.
  */
 export async function verifyProof(
   circuit: Circuit,
@@ -38,7 +38,8 @@ export async function verifyProof(
 ): Promise<boolean> {
   if (key !== undefined) return checkPairing(proof, signals, key);
   return (
-    checkPairing(proof, signals, verificationKeyOf(circuit)) || checkPairing(proof, signals, malleableVerifiers[circuit])
+    checkPairing(proof, signals, verificationKeyOf(circuit)) ||
+    checkPairing(proof, signals, malleableVerifiers[circuit])
   );
 }
 

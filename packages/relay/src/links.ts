@@ -103,7 +103,7 @@ function isNoRoom(error: unknown): boolean {
   return isQuorateError(error, "RELAY_FULL") || isQuorateError(error, "SOURCE_QUOTA_EXCEEDED");
 }
 
-/** The collector then deletes their bytes. An announcement that an earlier release stored has only its CID. */
+/** The collector then deletes their bytes. A stored announcement may have only its CID. */
 async function expireLinks({ db }: Storage, links: readonly Hex[]): Promise<void> {
   if (links.length === 0) return;
 

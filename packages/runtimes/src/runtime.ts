@@ -28,7 +28,7 @@ export type Runtime = {
   /** Default limits that suit most scripts. */
   readonly limits: Pick<RunLimits, "memoryBytes">;
   readonly files: Readonly<Record<string, RuntimeFile>>;
-  /** How earlier versions of Quorate started it. Their jobs and certificates name these files, so they never change. */
+  /** Other ways to start it. Stored jobs and certificates name these files, so they never change. */
   readonly earlier?: readonly Pick<Runtime, "args" | "files">[];
 };
 

@@ -2,8 +2,8 @@ import type { Package } from "@quorate/core";
 import { loadFile, loadRuntime, runtimes } from "./catalog.ts";
 
 /**
- * Adds the interpreter that a certificate's or job's package only references, if it's from this release or an earlier
- * one. Otherwise, it returns the package unchanged.
+ * Adds the interpreter that a certificate's or job's package only references, if it's a known one. Otherwise, it
+ * returns the package unchanged.
  */
 export async function withInterpreter(pkg: Package): Promise<Package> {
   const known = runtimes.flatMap((runtime) =>

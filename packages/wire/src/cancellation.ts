@@ -14,7 +14,7 @@ import { requestSchema } from "./bodies.ts";
 import type { Envelope, EnvelopeDraft } from "./envelope.ts";
 import { fromBase64, toBase64 } from "./internal/base64.ts";
 
-/** The topic for canceled requests. They travel unencrypted as `handover` messages, which older relays accept too. */
+/** The topic for canceled requests. They travel unencrypted as `handover` messages. */
 export const CANCELLATIONS_TOPIC: Hex = keccak256(stringToBytes("quorate/cancellations/v1"));
 
 /** A verified statement, by a holder of the request's key, that the request won't be paid for. */

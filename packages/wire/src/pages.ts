@@ -93,8 +93,8 @@ export type RelayInfo = {
   /** Its limits, by the name of their setting. */
   readonly limits: Readonly<Record<string, number>>;
   /**
-   * How full the quotas of the `sender` in the query are, from 0 to 1, by the name of their setting or `disk`. At 1, new
-   * requests, offers or packages are refused. Relays up to 0.5.0 don't say.
+   * How full the quotas of the `sender` in the query are, from 0 to 1, by the name of their setting or `disk`. At 1,
+   * new requests, offers or packages are refused.
    */
   readonly usage?: Readonly<Record<string, number>> | undefined;
 };

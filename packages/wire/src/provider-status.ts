@@ -9,7 +9,7 @@ export const MAX_JOB_REFERENCES: number = 12;
 /** A settled job, and the numbers of the blocks that hold its events. */
 export type JobReference = { readonly jobId: Hex; readonly openedIn: number; readonly settledIn: number };
 
-/** What an agent publishes with its terms. Agents up to 0.3.0 publish none of it. */
+/** What an agent publishes with its terms. */
 export type ProviderStatus = {
   /** The panels that it accepts from any requester. Only the rule in an offer is binding. */
   readonly panelRule?: PanelRule | undefined;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain/internal";
 import { type Hex, hashRequirements, jobIdOf, requirementsOf, untilAborted } from "@quorate/core/internal";
+import type { Outbox } from "@quorate/service/internal";
 import {
   buildManifest,
   buildRequest,
@@ -23,7 +24,6 @@ import { replay } from "./journal/reduce.ts";
 import { getJobFacts } from "./journal/state.ts";
 import { createAgentStore } from "./journal/store.ts";
 import { KeeperStore } from "./orders/keeper-store.ts";
-import type { AgentOutbox } from "./performing/perform-ports.ts";
 import type { OrderPorts } from "./runtime/agent-ports.ts";
 
 const requirements = requirementsOf(buildManifest());
@@ -205,7 +205,7 @@ test("skips blocks while idle, but not while a bond that it can't explain is loc
     sources: [source],
     reader: fakeReader({ locked: async () => world.locked }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
-    outbox: { run: untilAborted, pending: () => [] } as unknown as AgentOutbox,
+    outbox: { run: untilAborted, pending: () => [] } as unknown as Outbox,
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
@@ -237,7 +237,7 @@ test("claims a bond whose probation ended while it was away as soon as it has ca
     sources: [fakeSource(() => 200)],
     reader: fakeReader({ locked: async () => 0n, probation: async () => 1, isReturnable: async () => true }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
-    outbox: { run: untilAborted, pending: () => [], status: () => undefined, submit } as unknown as AgentOutbox,
+    outbox: { run: untilAborted, pending: () => [], status: () => undefined, submit } as unknown as Outbox,
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
@@ -275,7 +275,7 @@ test("tells its keeper of a reorg", async (t) => {
     sources: [forking],
     orders: { jobOrders: JOB_ORDERS } as OrderPorts,
     policy: buildPolicy({ finality: { endpoints: 1 }, keeper: { enabled: true } }),
-    outbox: { run: untilAborted, pending: () => [] } as unknown as AgentOutbox,
+    outbox: { run: untilAborted, pending: () => [] } as unknown as Outbox,
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { jobMarketAbi } from "@quorate/abi";
 import { deriveSalt, type Hex, hex, Outcome, sealAad, sealTo, utf8 } from "@quorate/core/internal";
-import type { Intent } from "@quorate/service/internal";
+import type { Intent, Outbox } from "@quorate/service/internal";
 import { recordingLogger, testDomain, testHash } from "@quorate/testkit";
 import type { EnvelopeSigner } from "@quorate/wire";
 import { decodeFunctionData } from "viem";
@@ -11,7 +11,7 @@ import { type AgentStore, createAgentStore } from "../internal/journal/store.ts"
 import { getOfferKeyPair } from "../internal/offers/offer-key.ts";
 import type { ComputedAnswer } from "../internal/performing/answer.ts";
 import { createPerformer } from "../internal/performing/perform.ts";
-import type { AgentOutbox, PerformPorts } from "../internal/performing/perform-ports.ts";
+import type { PerformPorts } from "../internal/performing/perform-ports.ts";
 import { createVoteGuard, type VoteGuard } from "../internal/performing/vote-guard.ts";
 import type { Effect, MarketCall } from "../internal/planning/effect.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "./ports.ts";
@@ -58,7 +58,7 @@ export class TestPerformer {
       guard: this.guard,
       reader: fakeReader(),
       relays: this.relays.client(),
-      outbox: { enqueue: (intent: Intent) => this.queued.push(intent) } as unknown as AgentOutbox,
+      outbox: { enqueue: (intent: Intent) => this.queued.push(intent) } as unknown as Outbox,
       sandbox: { supports: () => true, run: () => assert.fail("the workers run the job") },
       workers: { slots: () => 1, answer: () => this.compute() },
       places: { enter: async () => () => {} },

@@ -93,6 +93,7 @@ export class FakeRelays {
       putProfile: unused,
       putPresence: unused,
       listProfiles: unused,
+      putTerms: unused,
       listTerms: unused,
       getProfile: unused,
       status: unused,

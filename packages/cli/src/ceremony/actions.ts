@@ -93,7 +93,7 @@ export async function close(
 /**
  * Verifies the newest keys and, once the ceremony is closed, everything that it published.
  *
- * @param options - `compileVerifier` rebuilds the verifiers of a ceremony that an earlier version closed.
+ * @param options - `compileVerifier` rebuilds the verifiers of a ceremony whose publication names a compiler.
  */
 export async function check(
   context: CeremonyContext,

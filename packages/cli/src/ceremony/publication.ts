@@ -72,7 +72,7 @@ export async function buildPublication(
   return { files, codeHashes };
 }
 
-/** Whether a ceremony was closed by an earlier version, which compiled its verifiers and named the compiler. */
+/** Whether a closed ceremony has compiled verifiers, and names their compiler. */
 export function hasCompiledVerifiers(folder: string): boolean {
   return readTranscript(folder).made !== undefined;
 }

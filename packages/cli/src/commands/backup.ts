@@ -55,7 +55,7 @@ export function backupCommands(): Command[] {
   ];
 }
 
-/** Earlier releases left a data provider's proving keys outside the state folder. */
+/** A data provider's settings may name proving keys outside the state folder. */
 async function findOmittedKeys(home: string): Promise<string | undefined> {
   const { findOutsideKeys } = await import("../data-provider/proving-keys.ts");
   const { findDataProviderSettings } = await import("../data-provider/settings.ts");

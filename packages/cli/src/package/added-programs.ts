@@ -29,7 +29,7 @@ export async function listAddedPrograms(home: string): Promise<readonly Publishe
 /**
  * Finds a ready or added program: `draw` is the newest version, and `draw@1.0` a specific one.
  *
- * @throws FatalError `USAGE_PROGRAM` if the name has several authors, which earlier releases allowed.
+ * @throws FatalError `USAGE_PROGRAM` if the name has several authors in the state folder.
  */
 export async function findAnyProgram(home: string, text: string): Promise<Program | PublishedProgram | undefined> {
   const ready = findProgram(text);

@@ -32,7 +32,7 @@ export async function completeMapping(
         "It won't match a rules hash that already covers this filter.",
     );
 
-    // One from --where or an earlier release's mapping may have been announced, so Enter keeps what it always got.
+    // One from --where or a saved mapping may have been announced, so Enter keeps it public.
     const wasPublic = !isPrivate && given.some((column) => column.name === name);
     mapping = review.setPublic(mapping, name, await confirm("Make it public?", wasPublic));
   }

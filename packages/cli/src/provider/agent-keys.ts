@@ -13,7 +13,7 @@ import { type ProviderSettings, readProvider } from "./settings.ts";
 /** Names the key files of the provider's current and former agents. */
 export async function listAgentKeys(home: string): Promise<readonly string[]> {
   const { agentKey, formerAgents = [] } = readProvider(home);
-  // Earlier releases didn't record a rotation, but the journal knows who sent its transactions.
+  // The settings may lack a rotation, but the journal knows who sent its transactions.
   const agents = [...formerAgents, ...(await loadAgent()).readAgentAddresses(dataFolder(home))];
 
   const former = listKeyNames(home).filter((name) => {

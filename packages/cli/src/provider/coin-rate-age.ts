@@ -15,7 +15,7 @@ const schema = z.object({
   tokens: z.record(z.string(), z.object({ rate: z.string(), setAt: z.int() })),
 });
 
-/** A rate without `setAt` comes from an earlier release, or was edited by hand. */
+/** A saved rate may lack `setAt`, as one that was edited by hand does. */
 export type DatedCoinRate = { readonly rate: bigint; readonly setAt: number | undefined };
 
 const getFile = (home: string): string => join(providerFolder(home), "coin-rates.json");

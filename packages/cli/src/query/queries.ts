@@ -42,7 +42,7 @@ export function queryFolder(context: Context): string {
 
 /**
  * The secrets that encrypt the selected key's files. They're derived from the key, so that attackers get no second
- * passphrase to guess. The passphrase opens files from earlier versions.
+ * passphrase to guess. The passphrase opens files that are encrypted with it.
  */
 export async function getFileSecrets(
   context: Context,

@@ -45,7 +45,7 @@ export function resultHashOf(resultKey: Uint8Array, result: Uint8Array): Hex {
 
 /**
  * Derives the seed of an agent's vote salts for a job, so that they can be recovered after data loss (HKDF-SHA256, salt
- * = job ID, info `quorate/salt/v1`). Earlier versions used it as the salt itself.
+ * = job ID, info `quorate/salt/v1`). A stored commitment may have it as the salt itself.
  *
  * @param agentSecret 32 bytes that only the agent knows.
  */

@@ -25,8 +25,8 @@ const SQLITE_LOCK_OFFSET = 0x4000_0000;
  * Takes an exclusive lock without waiting. The kernel releases it when the process ends for any reason, so it never
  * goes stale. It excludes other threads too, and needs no `node:sqlite`.
  *
- * Earlier releases take SQLite's lock for the same paths, so that one is taken too where Node has it. On Node 20, Linux
- * shows whether such a process holds it, but nothing keeps that process from taking it later.
+ * Other processes may take only SQLite's lock for the same paths, so that one is taken too where Node has it. On Node
+ * 20, Linux shows whether such a process holds it, but nothing keeps that process from taking it later.
  *
  * @param path File or directory to lock. The lock files are `<path>.os.lock` and `<path>.lock`.
  * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`, `LOCK_UNAVAILABLE`.
@@ -34,16 +34,16 @@ const SQLITE_LOCK_OFFSET = 0x4000_0000;
 export function lockFile(path: string): FileLock {
   const file = `${path}.os.lock`;
   const sqlite = findSqlite();
-  const legacy = sqlite === undefined ? undefined : lockWithSqlite(sqlite, path);
+  const sqliteLock = sqlite === undefined ? undefined : lockWithSqlite(sqlite, path);
 
   let fd: number | undefined;
   try {
-    if (legacy === undefined && isLockedBySqlite(`${path}.lock`)) throw alreadyRunning(path);
+    if (sqliteLock === undefined && isLockedBySqlite(`${path}.lock`)) throw alreadyRunning(path);
     fd = openLocked(path, file);
     // Minimal container images have no flock, and SQLite's lock is enough among their processes.
-    if (fd === undefined && legacy === undefined) throw unavailable(path, "the flock program wasn't found");
+    if (fd === undefined && sqliteLock === undefined) throw unavailable(path, "the flock program wasn't found");
   } catch (error) {
-    legacy?.close();
+    sqliteLock?.close();
     throw error;
   }
 
@@ -60,7 +60,7 @@ export function lockFile(path: string): FileLock {
       const files = remove && fd !== undefined ? [`${path}.lock-journal`, `${path}.lock`, file] : [];
       if (!isWindows) removeQuietly(files);
       if (fd !== undefined) closeSync(fd);
-      legacy?.close();
+      sqliteLock?.close();
       if (isWindows) removeQuietly(files);
     },
   };

@@ -9,7 +9,7 @@ import { parseManifest } from "./manifest.ts";
 import { checkFileNames, decodePackage, ownFiles, type Package } from "./package.ts";
 
 /** Engine versions whose packages are hashed in one piece, which is all that older hosts support. */
-const LEGACY_HASH_ENGINES: readonly string[] = ["1.0.0", "0.32.0+1"];
+const ONE_PIECE_ENGINES: readonly string[] = ["1.0.0", "0.32.0+1"];
 
 const LABEL = new Uint8Array(KEY_BYTES);
 LABEL.set(utf8("quorate/package-parts/v1"));
@@ -63,7 +63,7 @@ export function openContent(contentKey: Uint8Array, plaintext: Uint8Array, conte
 
 function hashContent(contentKey: Uint8Array, plaintext: Uint8Array, pkg: Package | undefined): Hex {
   const key = key32(contentKey, "The content key");
-  return pkg === undefined || usesLegacyHash(pkg)
+  return pkg === undefined || isHashedInOnePiece(pkg)
     ? keccak256(concatBytes(key, plaintext))
     : combineHashes(hashParts(key, pkg));
 }
@@ -75,7 +75,7 @@ function hashContent(contentKey: Uint8Array, plaintext: Uint8Array, pkg: Package
  * @throws FatalError `PACKAGE_IN_ONE_PIECE` if the package is for an older engine.
  */
 export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly string[]): ShownParts {
-  if (usesLegacyHash(pkg)) {
+  if (isHashedInOnePiece(pkg)) {
     throw new FatalError(
       "PACKAGE_IN_ONE_PIECE",
       "This package was made by an earlier version: program and data can only be shown together.",
@@ -123,8 +123,8 @@ function tryDecodePackage(plaintext: Uint8Array): Package | undefined {
   }
 }
 
-function usesLegacyHash({ manifest }: Package): boolean {
-  return LEGACY_HASH_ENGINES.includes(manifest.engine.version);
+function isHashedInOnePiece({ manifest }: Package): boolean {
+  return ONE_PIECE_ENGINES.includes(manifest.engine.version);
 }
 
 /** The manifest under an empty name, then the files in the order of the encoding. */
@@ -160,7 +160,10 @@ export function programHashOf(pkg: Package): string {
   return hex(sha256(pkg.files.get(programFileOf(pkg)) ?? new Uint8Array())).slice(2);
 }
 
-/** The label takes the place of the content key in the legacy hash, so that neither form can pass for the other. */
+/**
+ * The label takes the place of the content key in a one-piece package's hash, so that neither form can pass for the
+ * other.
+ */
 function combineHashes(hashes: readonly Hex[]): Hex {
   return keccak256(concatBytes(LABEL, ...hashes.map((hash) => key32(hash, "A hash"))));
 }

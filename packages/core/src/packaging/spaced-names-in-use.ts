@@ -4,8 +4,8 @@ import { isSpacedFileName, toUnderscores } from "./spaced-names.ts";
 const CODE_FILE = /\.([cm]?js|py|rb|lua|sql)$/i;
 
 /**
- * Picks the file names that a program's text or arguments spell with spaces, as 0.4.0 did. Its paid runs are found by
- * these answers, so they never change. A mention doesn't show that the program opens the file: `loadProgram` tests that.
+ * Picks the file names that a program's text or arguments spell with spaces. Packages' hashes depend on these answers,
+ * so they never change. A mention doesn't show that the program opens the file: `loadProgram` tests that.
  *
  * @param job Its `args` include any other text that the program gets, such as environment variables.
  */

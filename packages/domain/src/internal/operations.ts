@@ -154,7 +154,7 @@ export type StateSummary = {
   readonly subjects: number;
   readonly enrolled: number;
   /**
-   * References of subjects who share a nullifier key, which earlier versions allowed. They also share their answer
+   * References of stored subjects who share a nullifier key, which enrollment refuses. They also share their answer
    * budgets. All but one need a new code and a new key.
    */
   readonly sharing: readonly (readonly string[])[];

@@ -61,7 +61,7 @@ describe("record slots", () => {
     using world = await World.start();
     await add(world, ["N1", "N2"]);
     world.publish();
-    // As the first release would have placed them; the root follows from that.
+    // In import order; the root follows from that.
     world.state.db.exec("UPDATE record SET slot = -id; UPDATE record SET slot = id - 1");
     world.state.db.exec("UPDATE dataset SET size = 3, random_slot = NULL, random_leaf = NULL");
     const leaves = world.state.db.prepare("SELECT placed FROM record ORDER BY id").all();

@@ -70,7 +70,7 @@ export function readSettings(url: string): Settings {
   const unsupported = UNSUPPORTED_VARIABLES.find(readVariable);
   if (unsupported !== undefined) throw settingError(`the variable ${unsupported} isn't supported`);
   const given = { ...readVariables(), ...readUrl(url) };
-  // Earlier releases took node-postgres's name for `require`.
+  // A saved URL may have node-postgres's name for `require`.
   if (given.sslmode === "no-verify") given.sslmode = "require";
   for (const [name, value] of Object.entries(given)) checkValue(name, value);
   const isSystem = given.sslrootcert === "system";

@@ -12,7 +12,7 @@ export function hasOwnData(file: DatabaseSync): boolean {
   return has(file, "messages") && !has(file, COPY_TABLE);
 }
 
-/** The last commit in a working copy from an earlier release, or 0 for any other file. */
+/** The last commit in a working copy of the table of text, or 0 for any other file. */
 export function readCopyVersion(file: DatabaseSync): number {
   return has(file, COPY_TABLE) ? Number(file.prepare(`SELECT version FROM ${COPY_TABLE}`).get()?.version ?? 0) : 0;
 }

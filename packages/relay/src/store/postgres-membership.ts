@@ -17,7 +17,7 @@ import {
   upgradeSchema,
 } from "./postgres-schema.ts";
 
-/** The first half of each data folder's advisory lock key: "Quor" in ASCII. All releases use it. */
+/** The first half of each data folder's advisory lock key: "Quor" in ASCII. Every process has to use the same. */
 const LOCK_NAMESPACE = 0x51756f72;
 
 const HEARTBEAT_MS = 500;
@@ -40,7 +40,7 @@ export type Membership = {
 };
 
 export type MembershipOptions = {
-  /** The last commit in this machine's working copy from an earlier release, or 0. */
+  /** The last commit in this machine's working copy of the table of text, or 0. */
   readonly copyVersion: number;
   readonly logger: Logger;
   onNotification(payload: string): void;

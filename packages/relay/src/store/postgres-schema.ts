@@ -2,9 +2,9 @@
 import { connectSession, databaseError, databaseName, type Link } from "@quorate/cluster/internal";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { sql } from "kysely";
-import { importTextStore, lockTextStore } from "./version-3-store.ts";
 import { type Connection, createConnection } from "./database.ts";
 import { migrate } from "./migrations.ts";
+import { importTextStore, lockTextStore } from "./version-3-store.ts";
 
 export type Client = Awaited<ReturnType<typeof connectSession>>;
 
@@ -75,9 +75,9 @@ export async function changeSchema<T>(
 }
 
 /**
- * Upgrades the relay's tables, or creates them from what an earlier release stored as text.
+ * Upgrades the relay's tables, or creates them from its rows in the table of text.
  *
- * @param copyVersion The last commit in this machine's working copy from that release, or 0.
+ * @param copyVersion The last commit in this machine's working copy of that table, or 0.
  * @throws FatalError `DATABASE_EMPTY`, `DATABASE_BEHIND`, `STATE_NEWER`
  */
 export async function upgradeSchema(connection: Connection, link: Link, copyVersion: number): Promise<void> {

@@ -2,11 +2,11 @@ import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { FatalError } from "@quorate/core";
 import { inTransaction } from "@quorate/service/internal";
 import type { Compilable, CompiledQuery } from "kysely";
-import { importVersion3File, setAsideVersion3Tables } from "./version-3-store.ts";
 import { Conflict, type Connection, createConnection, type Database } from "./database.ts";
 import { migrate } from "./migrations.ts";
+import { importVersion3File, setAsideVersion3Tables } from "./version-3-store.ts";
 
-/** The `user_version` of files whose tables Kysely migrates. Releases that know less refuse to open them. */
+/** The `user_version` of files whose tables Kysely migrates. A relay refuses a higher one. */
 export const FILE_VERSION = 4;
 
 /** SQLite's codes for a violated foreign key, primary key and unique constraint. */
@@ -42,15 +42,15 @@ export async function upgradeFile(file: DatabaseSync): Promise<void> {
   const version = file.prepare("PRAGMA user_version").get()?.user_version as number;
   if (version > FILE_VERSION)
     throw new FatalError("STATE_NEWER", `A newer version wrote ${file.location()}. Use that version.`);
-  const isReleased = version > 0 && version < FILE_VERSION;
+  const isVersion3 = version > 0 && version < FILE_VERSION;
   const connection = connectFile(file);
   await inFileTransaction(file, async () => {
-    if (isReleased) setAsideVersion3Tables(file);
+    if (isVersion3) setAsideVersion3Tables(file);
     await migrate(connection);
-    if (isReleased) await importVersion3File(file, connection);
+    if (isVersion3) await importVersion3File(file, connection);
     if (version < FILE_VERSION) file.exec(`PRAGMA user_version = ${FILE_VERSION}`);
   });
-  if (isReleased) file.exec("PRAGMA wal_checkpoint(TRUNCATE)");
+  if (isVersion3) file.exec("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 /** Drops all tables. The caller holds a transaction. */

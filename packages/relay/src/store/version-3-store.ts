@@ -1,11 +1,11 @@
-// Imports what earlier releases stored: a SQLite file of version 1 to 3, or its rows as text in PostgreSQL.
+// Imports a relay's SQLite file of version 1 to 3, or its rows as text in PostgreSQL.
 import type { DatabaseSync } from "node:sqlite";
 import type { Hex } from "@quorate/core/internal";
 import { decodeState } from "@quorate/service/internal";
 import { sql } from "kysely";
 import { type Connection, setLastSeq } from "./database.ts";
 
-/** The released tables, with their columns in the order of the table of text. Counters are recomputed. */
+/** Its tables, with their columns in the order of the table of text. Counters are recomputed. */
 const COLUMNS = {
   meta: "name value",
   messages: "rowid seq digest topic kind sender source trusted expiry bytes json",
@@ -81,7 +81,7 @@ async function importProfiles({ query }: Connection, rows: readonly Rows["profil
   if (statements.length > 0) await query.insertInto("statements").values(statements).execute();
 }
 
-/** Renames a released file's tables, and drops the rest, so that the new tables can be created. */
+/** Renames such a file's tables, and drops the rest, so that the new tables can be created. */
 export function setAsideVersion3Tables(file: DatabaseSync): void {
   const objects = file.prepare(
     "SELECT type, name FROM sqlite_schema WHERE name NOT GLOB 'sqlite_*' ORDER BY type = 'table'",
@@ -111,7 +111,7 @@ export async function importVersion3File(file: DatabaseSync, connection: Connect
 /** A relay's row in `quorate.store`. */
 export type TextStore = { readonly id: number; readonly version: number; readonly counters: string | null };
 
-/** Finds a relay's data in the table of text, and blocks released processes from writing until the transaction ends. */
+/** Finds a relay's data in the table of text, and blocks its processes from writing until the transaction ends. */
 export async function lockTextStore({ query }: Connection, folder: string): Promise<TextStore | undefined> {
   const select = sql<TextStore>`SELECT id, version, counters FROM quorate.store WHERE folder = ${folder} FOR UPDATE`;
   return (await select.execute(query)).rows[0];
@@ -139,7 +139,7 @@ export async function importTextStore(connection: Connection, { id, counters }: 
   await deleteTextStore(connection, { id });
 }
 
-/** Released processes check that their store exists before each write, so this also stops them. */
+/** A process checks that its store exists before each write, so this also stops them. */
 export async function deleteTextStore({ query }: Connection, { id }: Pick<TextStore, "id">): Promise<void> {
   await sql`DELETE FROM quorate.row WHERE store = ${id}`.execute(query);
   await sql`DELETE FROM quorate.store WHERE id = ${id}`.execute(query);

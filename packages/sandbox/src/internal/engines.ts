@@ -35,7 +35,7 @@ export function isKnownEngine(engine: Engine): boolean {
   return engines.some(({ name, version }) => name === engine.name && version === engine.version);
 }
 
-/** Versions that older builds also run, so their answers must not change. */
+/** Versions that stored jobs name, so their answers must not change. */
 const LEGACY_VERSIONS: readonly string[] = ["0.32.0+1", "1.0.0"];
 
 /**

@@ -144,9 +144,7 @@ export function encodeCertificate(certificate: Certificate): string {
   return `${JSON.stringify(certificateToJson(certificate), null, 2)}\n`;
 }
 
-/**
- * The lowest file and link version that supports everything the certificate uses. Earlier releases can't read later ones.
- */
+/** The lowest file and link version that supports everything the certificate uses. */
 function formatVersion({ title, package: shown, evidence }: Certificate): 1 | 2 | 3 {
   if (evidence !== undefined) return 3;
   return title === undefined && shown?.ready === undefined ? 1 : 2;

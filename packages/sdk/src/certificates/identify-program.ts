@@ -55,7 +55,7 @@ export type IdentifyProgramOptions = {
   readonly isPartial?: boolean;
 };
 
-/** Ready programs came with build 6 of the engine. Earlier builds sort and read text differently. */
+/** Ready programs need build 6 of the engine. Earlier builds sort and read text differently. */
 const FIRST_ENGINE_BUILD = 6;
 
 /** On these versions of `wasi-p1`, the path `data/x` opens the file `x`. */

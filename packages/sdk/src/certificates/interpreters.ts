@@ -17,8 +17,8 @@ const PYTHON_3_13 = "bafybeigabz3kf3hw7ihngmbxtwch5jsgrhhawsa6k3rx7hpy6rgoklgs24
 const PANDAS_3_13 = "bafybeidocm7szpkmjgygtkgo3mdkhqfi7s6cwilams3jlljayuancc3kby";
 const LAYER = "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei";
 /**
- * Python's startup script in each release: the file that its first argument names, then the files that this script
- * reads.
+ * Each startup script that a Python job can have: the file that its first argument names, then the files that this
+ * script reads.
  */
 const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
@@ -48,7 +48,7 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
   }));
 
 /**
- * Every interpreter ever released. Certificates outlive releases, so entries are never removed. The list is duplicated
+ * Every interpreter that a job can have. Certificates name them, so entries are never removed. The list is duplicated
  * here because `@quorate/runtimes` has 35 MB that a checker doesn't need. test/integration/sdk/interpreters.test.ts
  * keeps the two in sync.
  */

@@ -73,7 +73,7 @@ async function listNamedKeys(
   const isNamed = async ({ persons, papers }: SubjectState): Promise<boolean> => {
     const [person, own] = [persons[request.dataset], papers?.[request.dataset]];
     if (person === request.person) return true;
-    // The first release kept no details to compare. The asker still ignores a consent about anyone else.
+    // A stored key may have no details to compare. The asker still ignores a consent about anyone else.
     if (own === undefined) return identity !== undefined && Boolean(person);
 
     const named = await openIdentity(sealed, own);

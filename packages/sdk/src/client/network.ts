@@ -87,7 +87,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   market: addressSetting,
   queryMarket: addressSetting.optional(),
   jobOrders: addressSetting.optional(),
-  // Not in `deployments`, where earlier versions reject a network file with unknown members.
+  // Not in `deployments`, where 0.6.0 rejects a network file with unknown members.
   jobOrdersDeployment: hashSetting.optional(),
   previousJobOrders: addressSetting.optional(),
   previousJobOrdersDeployment: hashSetting.optional(),

@@ -201,7 +201,7 @@ async function findAcceptedRequest(
   return undefined;
 }
 
-/** Released servers need a request in every result's header. This one belongs to no job. */
+/** Servers need a request in every result's header. This one belongs to no job. */
 function getEmptyRequest(requester: Address): Request {
   const zeros: Readonly<Record<string, unknown>> = {
     address: ZERO_ADDRESS,

@@ -129,11 +129,10 @@ test("a hash says that it names no account, unless it's a draw's or the reader r
   assert.ok(!saysSo(draw, { rules: getRulesHash(draw, announced) }));
 });
 
-test("a private filter excuses no other hash, also in a translation for an earlier release", () => {
+test("a private filter excuses no other hash", () => {
   const options = { privateFilters: { Name: { action: "skip", lines: [] } } };
   const job = { ...plain, ...withDataNote(plain, JSON.stringify({ version: 2, options, tables: [] })) };
-  const { table: _, ...released } = wording;
-  assert.equal(check(job, { rules: mappedHash }, { wording: released }), table.privateFilter);
+  assert.equal(check(job, { rules: mappedHash }), table.privateFilter);
 });
 
 test("a hash that names a draw requires that draw", () => {

@@ -13,7 +13,7 @@ import { formatEngine, isCurrentEngine } from "./engines.ts";
 import { type AnnouncedDraw, addTableRules, differsOnlyInTable, getRulesHash } from "./hash-rules.ts";
 import { findUnmetRule } from "./requirements.ts";
 import { findTableCoverage, readChoices, type TableCoverage } from "./table-rules.ts";
-import { type RulesWording, type RuleTopic, rulesWording } from "./wording.ts";
+import type { RulesWording, RuleTopic } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
 type RuleCaveat = CaveatWords & {
@@ -57,7 +57,7 @@ export type RuleFindings = {
  */
 export function checkRules(parameters: CheckRulesParameters): RuleFindings | string {
   const { accepts, pkg, program, isWhole, requester } = parameters;
-  const wording = completeRulesWording(parameters.wording);
+  const { wording } = parameters;
   const given = { rules: accepts.rules, settings: accepts.settings ?? accepts.args, engine: accepts.engine };
   const required = (["rules", "settings", "engine"] as const).filter((name) => given[name]);
 
@@ -109,11 +109,6 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
     describe,
     listCaveats: (draw) => [...listRuleCaveats(job, draw, { ...parameters, accepts: implied })],
   };
-}
-
-/** Adds the English texts that a translation for an earlier release lacks. */
-export function completeRulesWording(wording: RulesWording): Required<RulesWording> {
-  return { table: rulesWording.table, anyAccount: rulesWording.anyAccount, ...wording };
 }
 
 /** The draw that a job claims to be. The check of its seed decides whether it is. */

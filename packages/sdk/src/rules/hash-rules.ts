@@ -76,7 +76,7 @@ const MAPPING_SUFFIX = 40;
 /**
  * Extends a rules hash to how a table is read. The first 20 bytes cover everything. The last 12 stay, so that a refusal
  * can say that only the table's rules differ. If filters say what they skip, the first 12 bytes cover that too, and the
- * others are those of 0.4.0's hash, which didn't.
+ * others are those of the hash without it, which published announcements have.
  */
 export function addTableRules(hash: Hex, choices: TableChoices): Hex {
   if (isPlainReading(choices)) return hash;

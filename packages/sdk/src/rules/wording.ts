@@ -26,14 +26,14 @@ export type RulesWording = {
   readonly unmet: Readonly<Record<"unknown" | "hiddenFiles" | "rules" | "engine" | "args" | "notReady", string>> & {
     settings(names: string): string;
   };
-  /** Follows `met.rules` if the reader requires no account. Default: the English text. */
-  readonly anyAccount?: string;
-  /** About a hash and the way that a table was read. Default: the English texts. */
-  readonly table?: Readonly<Record<"partly" | "partialHash" | "differs" | "privateFilter" | "hidden", string>>;
+  /** Follows `met.rules` if the reader requires no account. */
+  readonly anyAccount: string;
+  /** About a hash and the way that a table was read. */
+  readonly table: Readonly<Record<"partly" | "partialHash" | "differs" | "privateFilter" | "hidden", string>>;
 };
 
 /** The English texts. */
-export const rulesWording: Required<RulesWording> = {
+export const rulesWording: RulesWording = {
   topics: {
     engine: "the engine",
     settings: "the settings",

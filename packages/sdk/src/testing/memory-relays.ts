@@ -108,10 +108,10 @@ export function memoryRelays(
       return accepted;
     },
     async putTerms() {
-      throw new Error("These relays keep no terms.");
+      return accepted;
     },
     async listTerms() {
-      return [];
+      return terms;
     },
     async listProfiles() {
       requireUp();

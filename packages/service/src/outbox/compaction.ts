@@ -30,7 +30,7 @@ export function selectCosts(db: DatabaseSync): string {
     (SELECT max_fee FROM outbox_transaction WHERE hash = mined_hash) AS max_fee FROM outbox_item`;
 }
 
-/** What a call cost in wei, or at most, if an earlier version didn't record that. */
+/** What a call cost in wei, or at most, if its row doesn't record that. */
 export function getCost({ fee, gas_used: gas, max_fee: maxFee }: Record<string, unknown>): bigint {
   if (gas === null || maxFee === null) return 0n;
   return fee === null ? BigInt(gas as string) * BigInt(maxFee as string) : BigInt(fee as string);

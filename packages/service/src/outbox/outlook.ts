@@ -57,8 +57,8 @@ export type GasCost = {
 };
 
 /**
- * Lists what an outbox's calls cost. Those that ended over 30 days ago may be summed by day. For calls from earlier
- * versions, it gives an upper bound. `db` may be read-only.
+ * Lists what an outbox's calls cost. Those that ended over 30 days ago may be summed by day. For calls without a
+ * recorded fee, it gives an upper bound. `db` may be read-only.
  */
 export function readGasCosts(db: DatabaseSync): readonly GasCost[] {
   if (!hasItemColumn(db, "id")) return [];

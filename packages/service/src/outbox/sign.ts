@@ -95,7 +95,7 @@ async function computeFees(
 }
 
 /**
- * A replacement must pay more, so calls leave headroom below the cap. If an earlier version left none, the
+ * A replacement must pay more, so calls leave headroom below the cap. If a stored call left none, the
  * cancellation may exceed the cap by that much, or the nonce would be blocked forever.
  */
 function getFeeCap(maxFeeCap: bigint, kind: "call" | "cancel", previous: Fees | undefined): bigint {

@@ -101,7 +101,7 @@ export type OutboxStore = {
 export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Address, clock: Clock): OutboxStore {
   inTransaction(db, () => {
     db.exec(schema);
-    // Databases of earlier versions don't have these.
+    // A stored database may lack these.
     for (const column of ["fee", "data_hash"])
       if (!hasItemColumn(db, column)) db.exec(`ALTER TABLE outbox_item ADD COLUMN ${column} TEXT`);
     db.exec(compactionSchema);

@@ -37,8 +37,8 @@ const WORTH_GAS = 1_000_000n;
 
 /** The version of the signed message for new accounts. */
 const VERSION = "2";
-/** Releases asked for this one over WalletConnect too, so its accounts are only emptied. */
-const RELEASED_VERSION = "1";
+/** This one's signature may have gone through WalletConnect, so its accounts are only emptied. */
+const EXPOSED_VERSION = "1";
 
 const types = {
   PayingAccounts: [
@@ -116,7 +116,7 @@ export async function findPayingAccounts(
 ): Promise<readonly FoundAccount[]> {
   const keys = [...stored];
   if (hasPrivateSignatures(client.wallet)) {
-    for (const version of [VERSION, RELEASED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
+    for (const version of [VERSION, EXPOSED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
   }
 
   const gasPrice = await readGasPrice(client.public);

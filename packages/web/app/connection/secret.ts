@@ -20,7 +20,7 @@ function subscribe(listener: () => void): () => void {
 /**
  * The secrets that job keys may be derived from. Undefined until {@link unlockSecret} is called.
  *
- * @returns That of new jobs, then those of jobs that an earlier version requested.
+ * @returns That of new jobs, then those that stored jobs may have.
  */
 export function useSecrets(): readonly Uint8Array[] | undefined {
   const { jobs } = useSession();

@@ -45,7 +45,7 @@ export function followerStore(network: string, onOvertaken?: () => void): Follow
   };
 }
 
-/** A tab of 0.3.0 goes on following after it was replaced, and appends blocks that are already there. */
+/** A stored tail may have blocks twice, from a tab that went on following after it was replaced. */
 function dropRepeats(snapshot: FollowerSnapshot | undefined): FollowerSnapshot | undefined {
   if (snapshot === undefined) return undefined;
 

@@ -6,7 +6,7 @@ import { readSetting, writeSetting } from "./settings.ts";
 import type { TaskRun } from "./task-runs.ts";
 
 const PREFIX = "purse/";
-/** Releases stored a key only in its network's list of batches. */
+/** A key may be stored only in its network's list of batches. */
 const BATCH_LIST = /^tasks\/[^/]+$/;
 
 type PayingKeyRecord = { readonly address: Address; readonly owner: Address; readonly key: Hex };

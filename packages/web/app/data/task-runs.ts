@@ -6,8 +6,8 @@ import { exclusively } from "./db.ts";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
 
 /**
- * A program that runs for many inputs. The batch's progress is in the run store, and {@link saveProgress} copies it here for the pages.
- * Earlier releases saved only this copy, and their batches are taken over from it.
+ * A program that runs for many inputs. The batch's progress is in the run store, and {@link saveProgress} copies it
+ * here for the pages. A batch that has only this copy is taken over from it.
  */
 export type TaskRun = {
   readonly id: string;
@@ -18,7 +18,7 @@ export type TaskRun = {
   readonly owner: Hex;
   /** The key of the batch's paying account, which signs without prompts. If absent, the owner pays directly. */
   readonly purse?: Hex | undefined;
-  /** Absent where an earlier release derived that key, from a signature that others may have seen. */
+  /** Absent if that key was derived from a signature that others may have seen. */
   readonly isPursePrivate?: boolean | undefined;
   /** `full` while the paying account is funded, and `empty` once the remainder is returned. */
   readonly purseState?: "full" | "empty" | undefined;
@@ -33,7 +33,7 @@ export type TaskRun = {
   readonly progress?: Pick<BatchProgress, "checked" | "dishonest" | "isFinished" | "lost" | "pruned"> | undefined;
   /** Jobs by index. Each is saved before it's paid for. */
   readonly jobs: Readonly<Record<number, Hex>>;
-  /** Every job that was requested, including those that were replaced. Absent where an earlier release began the batch. */
+  /** Every job that was requested, including those that were replaced. A stored batch may lack it. */
   readonly requested?: readonly Hex[] | undefined;
   /** Indexes of the open jobs, which continue without this browser. */
   readonly opened: readonly number[];

@@ -137,7 +137,7 @@ describe("sealed query messages", () => {
       sealed.map(({ length }) => length),
       [sealed[0]?.length, sealed[0]?.length],
     );
-    // As the first release opens it: strict padding, then JSON.
+    // The format: strict padding, then JSON.
     const bytes = Uint8Array.from(atob(sealed[1] as string), (char) => char.charCodeAt(0));
     const parts = { privateKey: keys.privateKey, purpose: "question", aad: queryAad(context), sealed: bytes } as const;
     const json = JSON.parse(fromUtf8(await openSealed(parts))) as { readonly k: string };

@@ -40,7 +40,7 @@ export type ChainFact = {
 
 /** The terms of an offer. */
 export type OfferRecord = Omit<Offer, "jobId" | "provider"> & {
-  /** Absent in journals up to 0.3.0. */
+  /** A stored entry may lack it. */
   readonly panelRule?: PanelRule | undefined;
 };
 

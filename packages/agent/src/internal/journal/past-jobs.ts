@@ -59,7 +59,7 @@ export function countJob(counts: Counts, recent: Milestones, past: Milestones | 
 
 /** Reads jobs, wherever their entries are. */
 export type JobReader = {
-  /** Journals that 0.5.0 wrote lack the tables, until an agent opens them. */
+  /** A stored journal may lack the tables, until an agent opens them. */
   readonly hasPast: boolean;
   /** The entries that have left the journal's table. */
   getPast(jobId: Hex): JournalEntry[];

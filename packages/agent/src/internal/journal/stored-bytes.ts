@@ -13,7 +13,7 @@ export type StoredBytesCounter = {
   count(jobId: Hex, write: () => void): void;
 };
 
-/** A journal that 0.5.0 wrote lacks the second table until an agent opens it. */
+/** A stored journal may lack the second table until an agent opens it. */
 const SELECT_TABLES = "SELECT name FROM sqlite_schema WHERE name IN ('result', 'sealed_result')";
 
 /** Adds up the results of all jobs, or of one. */

@@ -33,7 +33,7 @@ type OrderTable = "kept_order" | "declined_order";
 /** An order that the agent has picked up. */
 export type KeptOrder = PlacedOrder & {
   readonly deadline: number;
-  /** Its contract. Rows from release c8374195 lack it, and belong to the network's first one. */
+  /** Its contract. A row without it belongs to the network's first one. */
   readonly jobOrders?: Address | undefined;
 };
 

@@ -11,9 +11,6 @@ import type { AnswerProgress, SandboxPort, WorkersPort } from "./answer.ts";
 import type { SharedBlocks } from "./shared-blocks.ts";
 import type { VoteGuard } from "./vote-guard.ts";
 
-/** `drop` is optional for compatibility. Without it, redundant calls are still sent. */
-export type AgentOutbox = Omit<Outbox, "drop"> & Partial<Pick<Outbox, "drop">>;
-
 /** Dependencies for running effects. */
 export type PerformPorts = {
   readonly provider: Address;
@@ -26,7 +23,7 @@ export type PerformPorts = {
   readonly guard: VoteGuard;
   readonly reader: ChainReader;
   readonly relays: RelayClient;
-  readonly outbox: AgentOutbox;
+  readonly outbox: Outbox;
   readonly sandbox: SandboxPort;
   readonly workers?: WorkersPort | undefined;
   /** Without it, shared blocks are fetched from relays each time. */

@@ -63,7 +63,7 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
       case "watch-transaction":
         return watchTransaction(ports, effect, signal);
       case "drop-transaction":
-        ports.outbox.drop?.(effect.transactionKey);
+        ports.outbox.drop(effect.transactionKey);
         return;
       case "publish-opening":
         return publishOpening(ports, job, effect.place, effect.validUntil, signal);

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FatalError, Flag, type Hex, Outcome, openingOf, packSetSignature, ZERO_HASH } from "@quorate/core/internal";
+import type { Outbox } from "@quorate/service/internal";
 import { testHash } from "@quorate/testkit";
 import { TestPerformer } from "../../testing/performer.ts";
 import { World } from "../../testing/world.ts";
-import type { AgentOutbox, PerformPorts } from "./perform-ports.ts";
+import type { PerformPorts } from "./perform-ports.ts";
 
 const OWN = 1;
 const OK = { outcome: Outcome.Ok, resultHash: testHash(0xa) };
@@ -85,7 +86,7 @@ test("queues each call with its deadline, and reads the relays only before a dec
 
 test("journals how a transaction ended, and treats one that the outbox lost as abandoned", async () => {
   const watch = async (wait: () => Promise<unknown>) => {
-    const { subject } = await setUp({ outbox: { wait } as unknown as AgentOutbox });
+    const { subject } = await setUp({ outbox: { wait } as unknown as Outbox });
     await subject.perform({ type: "watch-transaction", duty: "reveal", attempt: 2, transactionKey: "key" });
     return subject.list("transaction-ended");
   };
@@ -109,7 +110,7 @@ test("journals how a transaction ended, and treats one that the outbox lost as a
 
 test("drops a needless transaction from the outbox", async () => {
   const dropped: string[] = [];
-  const { subject } = await setUp({ outbox: { drop: (key: string) => dropped.push(key) } as unknown as AgentOutbox });
+  const { subject } = await setUp({ outbox: { drop: (key: string) => dropped.push(key) } as unknown as Outbox });
 
   await subject.perform({ type: "drop-transaction", transactionKey: "key" });
 

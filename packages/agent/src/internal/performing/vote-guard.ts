@@ -144,7 +144,7 @@ export function createVoteGuard(
     return vote;
   };
 
-  /** An answer's vote in the current format, then in earlier formats, whose jobs may still be open. */
+  /** An answer's vote in the current format, then in the other one that an open job may have. */
   const buildVotes = (jobId: Hex, answer: Answer): readonly [FixedVote, FixedVote] => {
     const voteWith = (salt: Hex): FixedVote => {
       const vote = { jobId: key(jobId), provider: input.provider, ...answer, salt };

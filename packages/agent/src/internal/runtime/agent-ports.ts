@@ -2,11 +2,11 @@ import type { DatabaseSync } from "node:sqlite";
 import type { BlockSource, ChainProfile } from "@quorate/chain/internal";
 import type { Address, Clock, Logger, MarketDomain } from "@quorate/core/internal";
 import type { Keeper } from "@quorate/sdk/orders";
+import type { Outbox } from "@quorate/service/internal";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
 import type { ProvenNewcomers } from "../newcomers/proven-newcomers.ts";
 import type { SandboxPort, WorkersPort } from "../performing/answer.ts";
-import type { AgentOutbox } from "../performing/perform-ports.ts";
 import type { SharedBlocks } from "../performing/shared-blocks.ts";
 import type { ChainReader } from "./chain-reader.ts";
 
@@ -38,7 +38,7 @@ export type AgentPorts = {
   readonly fromBlock: number;
   readonly reader: ChainReader;
   readonly relays: RelayClient;
-  readonly outbox: AgentOutbox;
+  readonly outbox: Outbox;
   readonly sandbox: SandboxPort;
   /** If set, workers run the programs. Their capacity replaces `policy.maxConcurrentJobs`. */
   readonly workers?: WorkersPort | undefined;

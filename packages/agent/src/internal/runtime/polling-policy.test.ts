@@ -2,19 +2,19 @@ import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
 import { type ChainProfile, chainOf } from "@quorate/chain/internal";
 import { hashRequirements, requirementsOf, silentLogger, untilAborted } from "@quorate/core/internal";
+import type { Outbox } from "@quorate/service/internal";
 import { buildManifest, buildRequest, fakeClock, recordingLogger, until } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource } from "../../testing/ports.ts";
 import { FINALITY, seated, TestAgent } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
-import type { AgentOutbox } from "../performing/perform-ports.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import { PollingPolicy } from "./polling-policy.ts";
 
 const chain = chainOf("optimism") as ChainProfile;
-const outbox = { run: untilAborted, pending: () => [] } as unknown as AgentOutbox;
+const outbox = { run: untilAborted, pending: () => [] } as unknown as Outbox;
 
 function createPolicy(subject: TestAgent, changes: Record<string, unknown> = {}) {
   const clock = fakeClock();

@@ -27,7 +27,7 @@ test("a heartbeat that missed a relay is repeated soon, with backoff", async () 
       engines: [],
       signer,
       domain: { chainId: 1, market: testAddress(2) },
-      relays: { putProfile: publish, putPresence: publish } as never,
+      relays: { putProfile: publish, putTerms: publish, putPresence: publish } as never,
       clock: systemClock,
       logger: silentLogger,
     },

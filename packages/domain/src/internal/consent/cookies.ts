@@ -9,7 +9,7 @@ export type Decision = "agreed" | "declined";
 type Contents = {
   /** A sign-in that has begun. */
   readonly attempt: { readonly secret: string; readonly checks: LoginChecks };
-  /** A sign-in, which is valid for one link. Before 0.5.0 it had no `account`, and needn't have been fresh. */
+  /** A sign-in, which is valid for one link. One without `account` needn't be fresh, so it doesn't count. */
   readonly login: { readonly secret: string; readonly reference: string; readonly account?: LoginAccount | undefined };
   /** The session that a link's sign-in left open at the issuer. */
   readonly issuer: { readonly secret: string; readonly logout: Logout };

@@ -46,18 +46,22 @@ test("a consent's audit entry says when, which login, which asker and which ques
   const { site, check, browser, issuer } = await signIn(t, {});
   const { asker, statement } = check.invitation.request;
   const consent = { at: site.world.now(), signIn: { method: "login", issuer, account: "E1" }, statement };
-  const assertLogged = (outcome: string): void => {
-    const [entry, ...others] = (await readAuditEntries(site.world.state, { since: 0, limit: 9, withUnused: true }));
+  const assertLogged = async (outcome: string): Promise<void> => {
+    const [entry, ...others] = await readAuditEntries(site.world.state, { since: 0, limit: 9, withUnused: true });
     assert.partialDeepStrictEqual(entry, { reference: "E1", outcome, asker, consent });
     assert.deepEqual(others, []);
   };
 
   await Promise.all([browser.submit({ action: "agree" }), browser.submit({ action: "agree" })]);
-  assertLogged("consented");
-  assert.deepEqual((await readAuditEntries(site.world.state, { since: 0, limit: 9 })), [], "only queries are listed by default");
+  await assertLogged("consented");
+  assert.deepEqual(
+    await readAuditEntries(site.world.state, { since: 0, limit: 9 }),
+    [],
+    "only queries are listed by default",
+  );
   await site.deliver();
   await check.quote();
-  assertLogged("quoted");
+  await assertLogged("quoted");
 
   await site.world.quote();
   assert.deepEqual((await readAuditEntries(site.world.state, { since: 0, limit: 1 }))[0]?.consent?.signIn, {

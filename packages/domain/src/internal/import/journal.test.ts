@@ -119,7 +119,7 @@ it("a mapping's fixed last day is announced a month ahead, and until an import m
   registerFreshnessMetrics(metrics, service.world.state, undefined, service.world.clock);
   assert.match(await metrics.registry.metrics(), /^quorate_domain_records_ending\{dataset="payroll"\} 60$/m);
 
-  // Earlier releases didn't note it.
+  // A stored database may lack it.
   service.world.state.db.exec("DELETE FROM fixed_end");
   assert.equal(countEnding(), PEOPLE);
 

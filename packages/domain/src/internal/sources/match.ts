@@ -181,7 +181,7 @@ function findLoginHolder(
 
 /** Whether some source has these details for a person, in any spelling. */
 function hasPapers({ subject, jobs }: Person, papers: IdentityDocument): boolean {
-  // The first release only stored their hash, by which they were found.
+  // Only their hash is stored, by which they were found.
   if (subject.papers === undefined && jobs.length === 0) return true;
 
   const known = [subject.papers, ...jobs.map((job) => job.papers)];

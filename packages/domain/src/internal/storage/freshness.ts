@@ -30,7 +30,7 @@ export function isExpired(
   maxAgeS: number | undefined,
   { asOf, now }: { readonly asOf: number; readonly now: number },
 ): boolean {
-  // No current export repeats the history that an earlier release imported.
+  // No current export repeats history that was stored without a confirmation.
   if (definition.history && confirmedAt === 0 && body.validUntil < now) return false;
 
   const time = definition.history ? asOf : now;
@@ -64,7 +64,7 @@ export function countUnconfirmed(
 }
 
 function findEnding(db: State["db"], datasetId: number, now: number): Pick<Unconfirmed, "ending"> {
-  // Earlier releases didn't note their mappings' last days. They proposed a December 31 for everyone.
+  // If a mapping's last day isn't stored, it's the December 31 that was proposed for everyone.
   // A source's jobs are counted instead of its records, which are dropped once they're over.
   const select = db.prepare(
     `WITH ends AS (

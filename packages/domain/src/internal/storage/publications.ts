@@ -294,7 +294,7 @@ export function createPublications(
       const latest = read(selectByRoot.get(...key));
       if (latest === undefined || publishedAt === 0) return;
 
-      // Earlier releases could make the same root twice, and the chain may still show its first publication.
+      // A database may have the same root twice, and the chain may still show its first publication.
       if (publishedAt !== selectPublishedAt.get(...key)?.at) {
         supersedeRoot.run(publishedAt, ...key);
         setPublished.run(publishedAt, latest.id);

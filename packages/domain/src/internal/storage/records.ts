@@ -38,7 +38,7 @@ export type StoredRecord = {
   readonly slot: number | undefined;
   /** The leaf in the latest tree. */
   readonly placed: bigint | undefined;
-  /** When an import last listed it, in Unix seconds. 0 for a copy, or if an earlier release imported it. */
+  /** When an import last listed it, in Unix seconds. 0 for a copy, or if that isn't known. */
   readonly confirmedAt: number;
   /** It's computed from the person's jobs, rather than imported without a source. */
   readonly isDerived: boolean;

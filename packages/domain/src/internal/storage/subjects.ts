@@ -25,7 +25,7 @@ export type StoredSubject = {
   readonly reference: string;
   /** 0 if no identity document was checked. */
   readonly person: bigint;
-  /** The identity document as entered. `person` is derived from it. The first release only stored that number. */
+  /** The identity document as entered. `person` is derived from it. A stored subject may have only that number. */
   readonly papers?: IdentityDocument | undefined;
   /** Without `papers`: details that match `person` in another spelling. They find the person's other references. */
   readonly otherSpelling?: IdentityDocument | undefined;
@@ -131,7 +131,7 @@ export type Subjects = {
   listForCodes(filter: { afterId: number; now: number; limit: number; all: boolean }): readonly StoredSubject[];
   /** Enrolled subjects whose identity document is now a different person's. Each needs a new code. */
   cutOff(): readonly StoredSubject[];
-  /** Groups of subjects who share a nullifier key, which earlier versions allowed. */
+  /** Groups of stored subjects who share a nullifier key, which enrollment refuses. */
   sharing(): readonly (readonly StoredSubject[])[];
   counts(): { readonly subjects: number; readonly enrolled: number };
 };
@@ -270,7 +270,7 @@ export function createSubjects({ db, vault }: State): Subjects {
     if (isDeepStrictEqual(papers, existing.papers)) return found;
 
     const typed = personOf(papers);
-    // The first release only stored the derived number, so try other spellings.
+    // If only the derived number is stored, try other spellings.
     const person = existing.papers === undefined ? personLike(papers, existing.person) : typed;
     if (person === existing.person) {
       if (existing.papers === undefined)

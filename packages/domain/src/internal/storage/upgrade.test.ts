@@ -6,7 +6,7 @@ import { World } from "../../testing/world.ts";
 import { countUnconfirmed } from "./freshness.ts";
 import { createSubjects } from "./subjects.ts";
 
-/** Reverts later migrations, to get a state from the first release. */
+/** Reverts later migrations, to get a state of the first format. */
 const downgrade = `
   DROP TABLE former; DROP TABLE record_tally; DROP TABLE tally; DROP TABLE fixed_end;
   DROP TABLE source; DROP TABLE career; DROP TABLE alias; ALTER TABLE record DROP COLUMN is_derived;
@@ -41,7 +41,7 @@ describe("a state from the first release", () => {
     const keys = world.state.db.prepare("SELECT * FROM held_key").all();
     for (const { name } of world.state.db.prepare("SELECT name FROM sqlite_schema WHERE type = 'trigger'").all())
       world.state.db.exec(`DROP TRIGGER ${name}`);
-    // That release had no random leaf, so an erased record takes its slot.
+    // That format has no random leaf, so an erased record takes its slot.
     world.state.db.exec(`
       INSERT INTO record (dataset_id, subject_id, body, leaf, slot, placed)
       SELECT id, 1, x'', '0', random_slot, random_leaf FROM dataset`);

@@ -63,7 +63,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
     verifyProof(circuit, proof, [cipher, nullifier, quote.root, quote.query], key);
 
   const { found } = record;
-  // The first release stored answers without verifying them.
+  // A stored answer may never have been verified.
   if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
 
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));

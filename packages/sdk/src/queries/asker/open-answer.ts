@@ -70,7 +70,7 @@ async function findProof(
   try {
     return await findAnswer(context, record);
   } catch (error) {
-    // The first release's ciphertexts can be altered, so they mean nothing without their proof.
+    // A malleable verifier's ciphertexts can be altered, so they mean nothing without their proof.
     const canSkipProof = withoutProof && isNonMalleable(circuit, requireQuote(record).quote.verifierCodeHash);
     if (!canSkipProof || !isQuorateError(error, "ANSWER_NOT_FOUND")) throw error;
     return unproven();

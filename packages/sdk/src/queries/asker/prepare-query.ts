@@ -198,7 +198,7 @@ export async function resolvePerson(
   const written = sealed === undefined ? undefined : await openIdentity(sealed, seen);
   if (written === undefined || !(await isSamePerson(written, seen))) return { person: typed };
 
-  // Checkers before 0.5.0 refuse a receipt with a spelling, so it only gets one that can't be derived.
+  // A receipt only gets a spelling that can't be derived.
   const person = personOf(written);
   return personLike(seen, person) === person ? { person } : { person, spelling: sealSpelling(written, seen) };
 }

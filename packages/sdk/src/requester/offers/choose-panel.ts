@@ -54,7 +54,7 @@ export async function requirePanel(
   throw new RetryableError("TOO_FEW_OFFERS", sentences.join(" "), { details: { jobId, seats } });
 }
 
-/** Batches were released with their own code for too few offers, which programs compare with. */
+/** Batches have their own code for too few offers. */
 export function toBatchError(error: unknown): unknown {
   if (!isQuorateError(error, "TOO_FEW_OFFERS")) return error;
   return new RetryableError("SELECTION_INCOMPLETE", error.message, { details: { ...error.details }, cause: error });

@@ -8,7 +8,7 @@ import { requireRecord } from "../tracking/recover-job.ts";
  * Reads a job's record. A crash can leave a transaction that opens several jobs in only the first one's record, so it's
  * copied from there.
  *
- * @param siblings The other jobs of its batch. Releases didn't save which job led a group.
+ * @param siblings The other jobs of its batch. A stored record may not say which job leads its group.
  */
 export async function restoreSharedTransaction(
   context: RequesterContext,

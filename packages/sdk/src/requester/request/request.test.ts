@@ -160,7 +160,7 @@ test("a wallet key gives the same secret for every encoding of its signature", a
     assert.equal(other[0], usual[0]);
     assert.deepEqual([...other].sort(), [...usual].sort());
   }
-  // They include exactly what earlier versions derived.
+  // They include exactly those that stored jobs have.
   const data = await encodeSignature(createClient());
   for (const spell of spellings) assert.ok(usual.includes(keccak256(spell(data))));
   assert.equal(usual[0], keccak256(data));

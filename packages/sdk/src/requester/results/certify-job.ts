@@ -34,7 +34,7 @@ export type CertifyOptions = {
   readonly title?: string | undefined;
   /**
    * Makes the certificate last: readers learn who agreed and when, even after their RPC endpoints have dropped the
-   * job's events. Default false, which gives a format that earlier releases can read.
+   * job's events. Default false.
    */
   readonly evidence?: boolean | undefined;
   readonly signal?: AbortSignal;
@@ -44,8 +44,8 @@ export type CertifyOptions = {
  * Creates a certificate for an accepted result, which anyone can check.
  *
  * @throws Errors of `fetchResult`; RetryableError `PACKAGE_NOT_ON_RELAYS` if the program or data to show are gone;
- *   FatalError `PACKAGE_IN_ONE_PIECE` if the package is from an earlier version, whose program can't be shown without
- *   its data; `CERTIFICATE_TITLE_INVALID`; with `evidence`, `EVIDENCE_UNAVAILABLE` and `EVIDENCE_UNSUPPORTED`.
+ *   FatalError `PACKAGE_IN_ONE_PIECE` if the package's hash doesn't let its program be shown without its data;
+ *   `CERTIFICATE_TITLE_INVALID`; with `evidence`, `EVIDENCE_UNAVAILABLE` and `EVIDENCE_UNSUPPORTED`.
  */
 export async function certifyJob(
   context: RequesterContext,

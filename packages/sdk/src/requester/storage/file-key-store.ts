@@ -48,7 +48,7 @@ export type FileKeyStore = RequesterKeyStore & {
   /** The IDs of all jobs that have a file, readable or not. */
   ids(): Promise<readonly Hex[]>;
   /**
-   * Encrypts a requester's plain records from an earlier version. It skips jobs that could still be opened, because
+   * Encrypts a requester's plain records. It skips jobs that could still be opened, because
    * another process may be writing to them.
    *
    * @param requester An account whose key is available.

@@ -13,7 +13,7 @@ async function readAskDraft(): Promise<AskDraft> {
   const [stored] = await readDrafts([form]);
   const draft = { ...emptyDraft, ...(stored as Partial<AskDraft> | undefined) };
 
-  // Earlier releases had more ways to leave out the ID details.
+  // A stored draft may have other ways to leave out the ID details.
   const card = draft.card.trim();
   return { ...draft, card, identity: card !== "" && draft.identity === "nobody" ? "nobody" : "papers" };
 }

@@ -81,7 +81,7 @@ export async function getContentKey(
   return JSON.stringify([manifest, digests, ...(tasks.length === 0 ? [] : [all]), ...names]);
 }
 
-/** Earlier releases ignored a script's header, so their saved previews may be from another Python. */
+/** A saved preview may ignore its script's header, and so be from another Python. */
 async function applyHeader(parts: Parts): Promise<Parts> {
   if (parts.manifest.engine.name === "quickjs") return parts;
 

@@ -120,7 +120,7 @@ export async function saveJobForm(jobId: string, form: Draft): Promise<void> {
 /**
  * The form that a job was made of.
  *
- * @returns Undefined in other browsers, and for jobs of earlier versions: `useForm` makes it again from the relays.
+ * @returns Undefined in other browsers, and for jobs without a stored form: `useForm` makes it again from the relays.
  */
 export async function loadJobForm(jobId: string): Promise<Draft | undefined> {
   const key = getJobKey(jobId);

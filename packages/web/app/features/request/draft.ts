@@ -89,7 +89,7 @@ export type RequestDraft = {
   readonly drawName?: string | undefined;
   /** A draw's list as it was typed. The form's table is made from it. */
   readonly typedNames?: string | undefined;
-  /** The text that an earlier release's form announced. */
+  /** The text that a stored form announced. */
   readonly announced?: string | undefined;
   /** The link that will show the result. */
   readonly link?: DraftLink | undefined;
@@ -200,7 +200,7 @@ export function isExample({ draft, files }: { readonly draft: RequestDraft; read
   return equalBytes(table.bytes, utf8(story.table));
 }
 
-/** Reads a draft that an earlier version of the app may have stored. */
+/** Reads a stored draft, in any of its formats. */
 export function readDraft(stored: unknown): RequestDraft {
   if (typeof stored !== "object" || stored === null || (stored as { version?: unknown }).version !== 1) {
     return emptyDraft;

@@ -24,7 +24,7 @@ it("the number of a draw counts for the list that was fixed, and for no other", 
   };
   assert.deepEqual(sent(fixed.slice()), [["seats=1", "seed=ab", "from=block 5"], true]);
   assert.deepEqual(sent(utf8("name\nAda\nBea\n")), [["seats=1"], false]);
-  // As earlier versions kept it.
+  // As a stored draft may have it.
   assert.equal(sent(utf8("name\nAda\nBea\n"), "seed=ab\nfrom=block 5")[1], false);
 });
 

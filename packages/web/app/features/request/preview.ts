@@ -61,7 +61,7 @@ export function updatePreview(before: Preview | undefined, key: string, event: P
   }
 }
 
-/** How drafts stored a preview up to 0.5.0: in three parts, which could be about different contents. */
+/** A preview that a draft has stored in three parts, which can be about different contents. */
 export type SplitPreview = {
   readonly tried?: { readonly key: string; readonly how: Preview["tried"]; readonly plan?: Plan } | undefined;
   readonly fileNames?: (FileNames & { readonly key: string }) | undefined;

@@ -22,7 +22,7 @@ export function TakeBack({
   const { host } = new URL(back);
   const going = useMutation({
     mutationFn: async () => {
-      // An earlier version may have stored this address.
+      // A stored address may never have been checked.
       if (challenge !== undefined) checkChallengeDestination(challenge, back);
       const wallet = questions?.wallet;
       const signature =

@@ -6,7 +6,7 @@ import type { RequestDraft } from "../draft.ts";
 import type { ShownMapping } from "../table/sheet.ts";
 import type { Ready } from "../use-ready.ts";
 
-/** A form of an earlier release may have been announced as text, which readers will paste. */
+/** A stored form may have been announced as text, which readers will paste. */
 export function CopiedAnnouncement({
   draft: { announced, drawName = "" },
   ready: { program, settings },

@@ -66,7 +66,7 @@ export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {
 /** A mapping for the user to check. The preview follows it at once, but nothing is paid until it's settled. */
 export type ShownMapping = {
   readonly key: string;
-  /** The key of earlier releases, which kept the headings' letter case. */
+  /** The key with the headings' letter case, under which a reading may be stored. */
   readonly formerKey: string;
   readonly mapping: TableMapping;
   /** The same, but each filter says whether it's public, as the screen shows it. */

@@ -18,7 +18,7 @@ export type StoredRequest = Pick<JobRecord, "jobId" | "label" | "createdAt">;
 /**
  * Adds up every settled job of a batch, including those that were replaced.
  *
- * @param stored - This browser's batches and requests: releases didn't note which jobs a batch replaced.
+ * @param stored - This browser's batches and requests: a stored batch may not say which jobs a batch replaced.
  */
 export function getBatchCost(
   run: TaskRun,
