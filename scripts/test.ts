@@ -65,7 +65,6 @@ const options = readOptions(USAGE, {
   shard: { type: "string" },
   shuffle: { type: "string" },
   slowest: { type: "string", default: "10" },
-  fast: flag,
   ci: flag,
   list: flag,
   record: flag,
@@ -108,9 +107,7 @@ function chooseSteps(shard: Shard): readonly Step[] {
   if (options.ci && options.only.length > 0) throw new Error("--ci chooses its own steps, so it can't take --only.");
   if (options.ci) return findCiSteps(all, shard, costs);
 
-  // --fast is the deprecated name of --tier check.
-  const tier = options.fast ? "check" : options.tier;
-  const steps = options.only.length > 0 ? findSteps(all, options.only) : findTier(all, tier);
+  const steps = options.only.length > 0 ? findSteps(all, options.only) : findTier(all, options.tier);
   const chosen = takeShard(steps, shard, costs);
   if (chosen.length === 0) throw new Error(`Shard ${formatShard(shard)} has no steps. Use fewer shards.`);
   return chosen;

@@ -25,7 +25,7 @@ const drawBy = (seed: Seed) => realDraw({ args: buildArgs(seed) });
 const commit = ({ client, beaconRelays }: Organizer, changes: Partial<DrawSeedParameters> = {}): Promise<Seed> =>
   drawSeed(client, { draw: fixed(settings), name: NAME, seedFrom: "beacon", beaconRelays, ...changes });
 
-/** Locks a list as the earlier release did, by a plain transaction. */
+/** Locks a list without the registry, by a plain transaction. */
 async function note({ client }: Organizer, name: string, args: readonly string[] = settings): Promise<Seed> {
   const { number, source } = await readDraw(client, await fixDraw(client, { draw: fixed(args), name }));
   return { seed: number, source };

@@ -244,10 +244,6 @@ describe("scheduling", () => {
     assert.deepEqual(findSteps(all, ["e2e cli/holders"]), all.slice(0, 1));
   });
 
-  it("selects a renamed step by its old name", () => {
-    assert.deepEqual(findSteps([step("bench gas")], ["gas"]), [step("bench gas")]);
-  });
-
   it("runs a step after its prerequisites, and fails it without running if one failed", async () => {
     const order: string[] = [];
     const steps = [

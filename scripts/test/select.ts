@@ -3,15 +3,13 @@ import type { Costs } from "./costs.ts";
 import { formatShard, listShards, type Shard, takeShard } from "./shards.ts";
 import { type Step, TIERS } from "./step.ts";
 
-const DEPRECATED_NAMES = new Map([["gas", "bench gas"]]);
-
 /** Whether a step has this name, or is a part of that step, like `browser/1`. */
 const isPartOf = (step: Step, name: string): boolean => step.name === name || step.name.startsWith(`${name}/`);
 
 /** The steps with these names and their parts (`browser/1`), or else those whose names begin with them. */
 export function findSteps(all: readonly Step[], names: readonly string[]): readonly Step[] {
   const steps = names.flatMap((wanted) => {
-    const exact = all.filter((step) => isPartOf(step, DEPRECATED_NAMES.get(wanted) ?? wanted));
+    const exact = all.filter((step) => isPartOf(step, wanted));
     const found = exact.length > 0 ? exact : all.filter(({ name }) => name.startsWith(wanted));
     if (found.length > 0) return found;
     throw new Error(`There is no step "${wanted}". Choose from: ${all.map(({ name }) => name).join(", ")}`);

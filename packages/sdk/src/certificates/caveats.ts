@@ -36,7 +36,7 @@ export type Findings = {
 };
 
 /** Lists the caveats, most serious first. */
-export function listCaveats(findings: Findings, wording: Required<CertificateWording>): readonly CertificateCaveat[] {
+export function listCaveats(findings: Findings, wording: CertificateWording): readonly CertificateCaveat[] {
   return [
     ...listProgramCaveats(findings, wording),
     ...(findings.origin?.caveats ?? []),
@@ -50,7 +50,7 @@ export function listCaveats(findings: Findings, wording: Required<CertificateWor
 
 function* listProgramCaveats(
   { accepts, shows, pkg, program }: Findings,
-  { caveats, alterations }: Required<CertificateWording>,
+  { caveats, alterations }: CertificateWording,
 ): Generator<CertificateCaveat> {
   if (program.kind === "hidden") yield { id: "programHidden", ...caveats.programHidden };
   else if (program.kind === "unidentified")
@@ -77,7 +77,7 @@ function* listProgramCaveats(
 
 function* listDrawCaveats(
   { accepts, draw, program }: Findings,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): Generator<CertificateCaveat> {
   // Other draws of the account can't be other tries at one that was announced before its lock. With drand and a name,
   // they are the only thing that the draw's own caveat can be about.
@@ -97,7 +97,7 @@ function* listDrawCaveats(
 
 function* listProviderCaveats(
   { accepts, settlement }: Findings,
-  { caveats }: Required<CertificateWording>,
+  { caveats }: CertificateWording,
 ): Generator<CertificateCaveat> {
   if (settlement === undefined) return;
   const { providers, agreeing } = settlement;
@@ -117,7 +117,7 @@ export function formatAcceptedSentence(
   { agreeing, seats, settledAt }: Settlement,
   { accepts, program }: Pick<Findings, "accepts" | "program">,
   caveats: readonly CertificateCaveat[],
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): string {
   const days = new Intl.DateTimeFormat(wording.locale, { dateStyle: "long", timeZone: "UTC" });
   let text = wording.accepted(agreeing, seats, settledAt === undefined ? undefined : days.format(settledAt * 1_000));

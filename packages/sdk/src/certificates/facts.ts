@@ -16,7 +16,7 @@ export function listFacts(
   request: Request,
   pkg: Package | undefined,
   program: IdentifiedProgram,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): readonly CertificateFact[] {
   const { args = [], stdin = "", tasks = [] } = pkg?.manifest ?? {};
   // A ready program's only variables hold the note about its table, which has its own facts.
@@ -35,7 +35,7 @@ export function listFacts(
     .map((id) => ({ id, label: wording.facts[id], text: texts[id] }));
 }
 
-function describeProgram(program: IdentifiedProgram, { programs, readyProgram }: Required<CertificateWording>): string {
+function describeProgram(program: IdentifiedProgram, { programs, readyProgram }: CertificateWording): string {
   switch (program.kind) {
     case "ready":
       return `${readyProgram(program)}, SHA-256 ${program.sha256}`;

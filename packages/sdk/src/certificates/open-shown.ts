@@ -26,7 +26,7 @@ import type { CertificateWording } from "./wording.ts";
  */
 export async function openShown(
   { request, package: given }: Certificate,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): Promise<Package | undefined> {
   if (given === undefined) return undefined;
 
@@ -55,7 +55,7 @@ export async function openShown(
 }
 
 /** Fills in the program that is named by its hash. The content hash then says whether the job had it. */
-async function restoreReadyProgram(shown: ShownPackage, wording: Required<CertificateWording>): Promise<ShownPackage> {
+async function restoreReadyProgram(shown: ShownPackage, wording: CertificateWording): Promise<ShownPackage> {
   if (shown.ready === undefined) return shown;
   const ready = programOfHash(shown.ready);
   if (ready === undefined) throw new FatalError("CERTIFICATE_INVALID", wording.reasons.newerProgram);
@@ -81,6 +81,6 @@ function readProgramName(manifest: Uint8Array): string | undefined {
   }
 }
 
-function foreign({ reasons }: Required<CertificateWording>): FatalError {
+function foreign({ reasons }: CertificateWording): FatalError {
   return new FatalError("CERTIFICATE_INVALID", reasons.foreignFiles);
 }

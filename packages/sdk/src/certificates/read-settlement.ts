@@ -44,7 +44,7 @@ export async function readSettlement(
   certificate: Certificate,
   jobId: Hex,
   known: readonly Address[],
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): Promise<Settlement> {
   const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId, wording));
 
@@ -59,7 +59,7 @@ async function readState(
   client: PublicClient,
   { chainId, market, resultKey, result }: Certificate,
   jobId: Hex,
-  { reasons }: Required<CertificateWording>,
+  { reasons }: CertificateWording,
 ): Promise<Pick<Settlement, "agreeing" | "seats" | "isFinal">> {
   const served = await client.getChainId();
   if (served !== chainId) {

@@ -17,20 +17,20 @@ export type CertificateWording = {
   resultOf(accepted: string, program: string): string;
   but(accepted: string, caveats: string): string;
   and(first: string, last: string): string;
-  refused?(reason: string): string;
-  incomparable?(reason: string): string;
-  unknown?(reason: string): string;
-  readonly unanchored?: string;
+  refused(reason: string): string;
+  incomparable(reason: string): string;
+  unknown(reason: string): string;
+  readonly unanchored: string;
   /** Why a check stopped. */
-  readonly reasons?: Readonly<
+  readonly reasons: Readonly<
     Record<"silent" | "noJob" | "noResult" | "otherResult" | "foreignFiles" | "noProgram" | "newerProgram", string>
   >;
-  readyProgram?(program: { readonly title: string; readonly version: string; readonly sha256: string }): string;
+  readyProgram(program: { readonly title: string; readonly version: string; readonly sha256: string }): string;
   readonly shows: Readonly<Record<"result" | "partial" | "everything", string>>;
   readonly chain: Readonly<Record<"settled" | "notFinal" | "oneNode" | "skipped", string>>;
   readonly again: Readonly<Record<"same" | "different" | "hidden" | "unfinished", string>>;
   /** A rerun failed in a way that may be the browser's own fault. */
-  readonly browserFault?: string;
+  readonly browserFault: string;
   readonly alterations: Readonly<Record<ProgramAlteration, string>>;
   readonly caveats: {
     readonly programHidden: CaveatWords;
@@ -49,7 +49,7 @@ export type CertificateWording = {
     readonly notRunAgain: CaveatWords;
   };
   /** What a check found out about a draw's seed. `others` is a text of `otherDraws`. */
-  readonly draw?: {
+  readonly draw: {
     readonly typed: CaveatWords;
     readonly unprovenLabel: string;
     lockedAs(account: string, name: string, time: string): string;
@@ -70,11 +70,11 @@ export type CertificateWording = {
     };
   };
   /** Loads the texts about the data's origin, which most certificates don't need. */
-  origin?(): Promise<OriginWording>;
+  origin(): Promise<OriginWording>;
   /** Loads the texts about the job's rules. */
-  rules?(): Promise<RulesWording>;
+  rules(): Promise<RulesWording>;
   /** Loads the texts about the job's tables. */
-  tables?(): Promise<TableWording>;
+  tables(): Promise<TableWording>;
   readonly facts: Readonly<
     Record<"program" | "settings" | "environment" | "stdin" | "tasks" | "files" | "requester", string>
   >;
@@ -92,7 +92,7 @@ export type CertificateWording = {
 const programLabel = "Program";
 
 /** The English texts. */
-export const certificateWording: Required<CertificateWording> = {
+export const certificateWording: CertificateWording = {
   locale: "en-GB",
   accepted: (agreeing, seats, day) =>
     day === undefined

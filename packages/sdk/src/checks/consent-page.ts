@@ -11,13 +11,11 @@ const TIMEOUT_MS = 30_000;
 /**
  * The data provider's consent page, or the network's web app if it has none.
  *
- * @param app Only counts if there's neither.
  * @throws FatalError `APP_NOT_FOUND`
  */
 export async function findPage(
   client: CheckClient,
   { consentPage }: FetchedDataset,
-  app: string | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Pick<CheckRecord, "app" | "isHosted">> {
   if (consentPage !== undefined) return { app: consentPage.url, isHosted: true };
@@ -25,8 +23,8 @@ export async function findPage(
   try {
     return { app: await findApp(client, signal) };
   } catch (error) {
-    if (app === undefined || !isQuorateError(error, "APP_NOT_FOUND")) throw error;
-    return { app };
+    if (client.ownApp === undefined || !isQuorateError(error, "APP_NOT_FOUND")) throw error;
+    return { app: client.ownApp };
   }
 }
 

@@ -17,7 +17,6 @@ for (const [title, change, code] of [
   ["no price limit", { maxPrice: undefined }, "INVALID_OPTIONS"],
   ["a price that isn't a number", { maxPrice: "abc" }, "QUERY_PARAMETERS_INVALID"],
   ["a misplaced date", { asOf: "2020-01-01" }, "INVALID_OPTIONS"],
-  ["a script as the app", { app: "javascript:void 0" }, "INVALID_OPTIONS"],
   ["a script as the return URL", { returnUrl: "javascript:void 0" }, "RETURN_ADDRESS_INVALID"],
   ["another domain's return URL", { askerName: "a.example", returnUrl: "https://b.example" }, "RETURN_ADDRESS_INVALID"],
 ] as const) {

@@ -20,7 +20,6 @@ const startSchema = z.strictObject({
     .optional(),
   id: z.string().min(1).max(200).optional(),
   expiresInS: z.int().min(60).optional(),
-  app: urlSetting.optional(),
   dataset: hashSetting.optional(),
   token: addressSetting.optional(),
   answerAs: z.enum(TEST_PERSON_NAMES).optional(),

@@ -87,7 +87,7 @@ async function createCheck(
   const terms = await resolveTerms(client, { ...parameters, providerUrl, label: id }, signal);
   const offered = await requireAnswerable(context, terms);
   requireVerificationKey(client, offered.offer);
-  const page = await findPage(client, offered.listed, parameters.app, signal);
+  const page = await findPage(client, offered.listed, signal);
   const draft = await draftQuery(context, offered, terms);
   onDraft(draft);
 

@@ -31,8 +31,6 @@ export type StartCheckParameters = {
   readonly id?: string | undefined;
   /** Seconds until the deadline, 60 or more. Default and limit: what the data provider allows, usually a day. */
   readonly expiresInS?: number | undefined;
-  /** @deprecated The link opens the data provider's page. This only counts if neither it nor the network has one. */
-  readonly app?: string | undefined;
   /** Default: the provider's only dataset. */
   readonly dataset?: Hex | undefined;
   /** The token to pay in. Default: the connection's. */
@@ -168,6 +166,8 @@ export type CheckHooks = {
 /** What checks need beyond a query client. */
 export type CheckClient = QueryClient & {
   readonly network: { readonly app?: string | undefined };
+  /** The web app that runs this client. A link opens it if neither the data provider nor the network has a page. */
+  readonly ownApp?: string | undefined;
   readonly relays: RelayClient;
   readonly checkStore: Pick<CheckStore, "get" | "put">;
   readonly sending: NonNullable<QueryClient["sending"]>;

@@ -15,7 +15,7 @@ export type DrawFacts = {
 };
 
 /** A sentence that says who can choose the hash of a block on a chain. */
-export function describeBlockMaker(chainId: number, { draw }: Required<CertificateWording>): string {
+export function describeBlockMaker(chainId: number, { draw }: CertificateWording): string {
   const { blockMaker = "other" } = getChainFacts(chainId);
   if (isLocalChain(chainId)) return draw.makers.local;
   if (blockMaker === "sequencer") return draw.bySequencer(chainOf(chainId)?.title ?? "");
@@ -28,7 +28,7 @@ export function describeCommitted(
   source: SeedSource,
   { committedAt, drawCount }: Commitment,
   chainId: number,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): DrawFacts {
   const { draw, locale } = wording;
   const name = "name" in source.id ? source.id.name : undefined;
@@ -66,7 +66,7 @@ export function describeCommitted(
 function describeSeed(
   source: SeedSource,
   chainId: number,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): readonly [words: string, caveat?: string] {
   const { draw } = wording;
   if ("block" in source) return [draw.byBlock(source.block, describeBlockMaker(chainId, wording)), draw.clauses.block];

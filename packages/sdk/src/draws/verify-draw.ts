@@ -56,7 +56,7 @@ export type VerifiedDraw = {
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
   const { notBefore } = parameters;
   const earliest = parseNotBefore(notBefore ?? 0);
-  const wording = { ...certificateWording, ...parameters.wording };
+  const { wording = certificateWording } = parameters;
 
   const draw = await verifySeed(parameters, wording);
   const { state, seed, name, committedAt, caveat } = draw;
@@ -71,10 +71,7 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
   return { ...draw, caveat: caveat === undefined ? drawDate.clause : wording.and(drawDate.clause, caveat) };
 }
 
-async function verifySeed(
-  parameters: VerifyDrawParameters,
-  wording: Required<CertificateWording>,
-): Promise<VerifiedDraw> {
+async function verifySeed(parameters: VerifyDrawParameters, wording: CertificateWording): Promise<VerifiedDraw> {
   const { program, args, signal } = parameters;
   const settings = settingsOf(args);
   const fromName = getOptionName(program, "source");

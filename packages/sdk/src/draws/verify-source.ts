@@ -16,7 +16,7 @@ type Draw = {
   readonly requester: Address;
   readonly chainId: number;
   readonly client: PublicClient | undefined;
-  readonly wording: Required<CertificateWording>;
+  readonly wording: CertificateWording;
 };
 
 /**

@@ -39,7 +39,7 @@ export async function checkLinkResult(
   { notBefore, seenAt, ...options }: CheckLinkOptions,
 ): Promise<CheckedCertificate> {
   const { announcement } = opened;
-  const wording = { ...certificateWording, ...options.wording };
+  const { wording = certificateWording } = options;
   if (notBefore !== undefined) parseNotBefore(notBefore);
 
   const rules = getRequiredRules(announcement, showsData(result.certificate));
@@ -89,7 +89,7 @@ export function showsData({ package: shown }: Certificate): boolean {
 async function explainRefusal(
   announcement: LinkAnnouncement,
   checked: CheckedCertificate,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): Promise<CheckedCertificate> {
   const { certificate, package: pkg } = checked;
   if (certificate === undefined) return checked;
@@ -106,7 +106,7 @@ async function explainRefusal(
 function refuse(
   { certificate, jobId, package: pkg, shows, isIncomparable }: CheckedCertificate,
   reason: string,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): CheckedCertificate {
   const sentence = isIncomparable ? wording.incomparable(reason) : wording.refused(reason);
   const steps = [{ id: "here", state: "refused", words: reason }] as const;
@@ -118,7 +118,7 @@ function refuse(
 export function* listDrawCaveats(
   { draw, program }: CheckedCertificate,
   isSeenInTime: boolean,
-  wording: Required<CertificateWording>,
+  wording: CertificateWording,
 ): Generator<CertificateCaveat> {
   if (draw === undefined || program?.kind !== "ready") return;
 

@@ -28,7 +28,7 @@ const ERC20_TRANSFER = "Transfer(address indexed from, address indexed to, uint2
 export async function findHoldersDoubt(
   table: ChainTable,
   args: readonly string[],
-  wording: Required<OriginWording>,
+  wording: OriginWording,
 ): Promise<HoldersDoubt | undefined> {
   const { origin, isFromCreation } = table;
   if (origin.kind !== "events" || origin.event !== ERC20_TRANSFER) return { words: wording.notTransfers };
@@ -45,7 +45,7 @@ export async function findHoldersDoubt(
 async function findBalanceDoubt(
   { origin, bytes, endpoints }: ChainTable,
   scope: RewardScope,
-  wording: Required<OriginWording>,
+  wording: OriginWording,
 ): Promise<HoldersDoubt | undefined> {
   try {
     const comparison = await compareBalances(origin, bytes, scope, endpoints);

@@ -20,7 +20,7 @@ import {
   type OriginRecipe,
 } from "./recipe.ts";
 import { needsTokenHistory } from "./variables.ts";
-import { type OriginWording, originWording } from "./wording.ts";
+import type { OriginWording } from "./wording.ts";
 
 export { parseOriginRecipe } from "./recipe.ts";
 
@@ -76,7 +76,7 @@ class Refusal extends Error {}
  */
 export async function checkOrigins(parameters: CheckOriginsParameters): Promise<OriginFindings> {
   const { pkg, program, isWhole, required, endpoints } = parameters;
-  const wording = { ...originWording, ...parameters.wording };
+  const { wording } = parameters;
   const toCaveat = needsTokenHistory(program) ? wording.holdersUncheckedCaveat : wording.uncheckedCaveat;
   const stop = (state: "refused" | "unknown", words: string): OriginFindings => {
     return { state, words, caveats: [{ id: "originUnchecked", ...toCaveat(words) }] };
@@ -179,7 +179,7 @@ function meetsRequirement(origins: readonly Origin[], required: readonly OriginR
   );
 }
 
-type Context = CheckOriginsParameters & { readonly client: PublicClient; readonly wording: Required<OriginWording> };
+type Context = CheckOriginsParameters & { readonly client: PublicClient };
 /** `doubt` says why true data may still not be what the program takes it for. */
 type Found = Omit<CheckedOrigin, "origin"> & { readonly doubt?: string | undefined };
 

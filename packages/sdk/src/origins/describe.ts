@@ -2,7 +2,7 @@ import { getAddress } from "viem";
 import { mayLackBridgeEvents } from "./outlook.ts";
 import type { TableFacts } from "./read-table.ts";
 import type { ChainOrigin } from "./recipe.ts";
-import { type OriginWording, originWording } from "./wording.ts";
+import type { OriginWording } from "./wording.ts";
 
 /** Says exactly what a table holds. Everything that it quotes has passed the recipe's schema. */
 export function describeTable(
@@ -29,5 +29,5 @@ export function describeTable(
 
 /** Says why honest endpoints of the origin's chain may give different tables, if they can. */
 export function listChainCaveats(origin: ChainOrigin, wording: OriginWording): readonly string[] {
-  return mayLackBridgeEvents(origin) ? [wording.bridgeEvents ?? originWording.bridgeEvents] : [];
+  return mayLackBridgeEvents(origin) ? [wording.bridgeEvents] : [];
 }

@@ -40,24 +40,23 @@ export type OriginWording = {
   holdersCaveat(words: string): CaveatWords;
   readonly lateStart: string;
   readonly notTransfers: string;
-  /** Like the other optional texts, it defaults to English. */
-  readonly bridgeEvents?: string;
-  holdersUncheckedCaveat?(words: string): CaveatWords;
-  readonly notFromChain?: string;
-  readonly earlyEnd?: string;
-  readonly balancesMatch?: string;
-  balanceDiffers?(block: number, account: string, listed: string, reported: string): string;
-  supplyDiffers?(block: number, listed: string, reported: string): string;
-  notCompared?(obstacle: string): string;
-  readonly noBalances?: string;
-  readonly openRecipeCaveat?: CaveatWords;
-  readonly openFilesCaveat?: CaveatWords;
+  readonly bridgeEvents: string;
+  holdersUncheckedCaveat(words: string): CaveatWords;
+  readonly notFromChain: string;
+  readonly earlyEnd: string;
+  readonly balancesMatch: string;
+  balanceDiffers(block: number, account: string, listed: string, reported: string): string;
+  supplyDiffers(block: number, listed: string, reported: string): string;
+  notCompared(obstacle: string): string;
+  readonly noBalances: string;
+  readonly openRecipeCaveat: CaveatWords;
+  readonly openFilesCaveat: CaveatWords;
   /** Replaces the general one when the data's origin was checked. */
   readonly disclaimer: string;
 };
 
 /** The English texts. */
-export const originWording: Required<OriginWording> = {
+export const originWording: OriginWording = {
   held: (block) => `The data is what the chain held at block ${block}.`,
   fileHeld: (file, block) => `The file ${file} is what the chain held at block ${block}.`,
   events: ({ file, rows, event, contract, chainId, fromBlock, block }) =>

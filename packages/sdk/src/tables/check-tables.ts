@@ -25,7 +25,7 @@ import {
   type TableChoices,
 } from "./record.ts";
 import { inspectData, type JobTable, type RereadTable, rereadOriginal, withFilterValues } from "./reread.ts";
-import { secondVoteWording, type TableWording, tableWording } from "./wording.ts";
+import type { TableWording } from "./wording.ts";
 import { recordTable } from "./write-record.ts";
 
 type Reason = keyof TableWording["caveats"] | "tableRows";
@@ -44,18 +44,13 @@ type TableCheck = {
   readonly published: Uint8Array | undefined;
   /** What the reader's rules hash says about the main table. */
   readonly coverage?: TableCoverage | undefined;
-  readonly wording: Required<TableWording>;
+  readonly wording: TableWording;
 };
 
 type Finding = {
   readonly reasons: readonly (Reason | "privateFilter" | undefined)[];
   readonly facts: TableFindings["facts"];
 };
-
-/** Adds the English texts that a translation lacks. */
-export function completeWording(wording: TableWording): Required<TableWording> {
-  return { leftOut: { ...tableWording.leftOut, sum: wording.rows }, withheld: tableWording.withheld, ...wording };
-}
 
 /**
  * Checks how a job's data came from its tables.
@@ -155,7 +150,7 @@ async function checkTable(
     return claimed === undefined ? wording.unmet.unrecorded : wording.unmet.differs;
   }
 
-  const { secondVotes = secondVoteWording } = wording.leftOut;
+  const { secondVotes } = wording.leftOut;
   const listSecondVotes = (one: RecordedTable): string => Object.values(countSecondVotes(one)).join();
   if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified)) return secondVotes.differs;
 
@@ -224,7 +219,7 @@ function withOptionalColumns(
 function describeOriginal(
   claimed: RecordedTable | undefined,
   read: RereadTable | undefined,
-  wording: Required<TableWording>,
+  wording: TableWording,
 ): string {
   const isWithheld = claimed?.original === NO_ORIGINAL;
   if (read === undefined) {

@@ -10,7 +10,7 @@ import {
   type RecordedTable,
   type TableChoices,
 } from "./record.ts";
-import { type RowWording, secondVoteWording } from "./wording.ts";
+import type { RowWording } from "./wording.ts";
 import { listReasons, type PreparedFile } from "./write-record.ts";
 
 /** Keeps a verdict readable. The sum of the rows still has the others. */
@@ -84,6 +84,6 @@ export function countSecondVotes({ reasons = {} }: RecordedTable): Record<"repla
   return { replaced, voided };
 }
 
-function nameReason(reason: LeftOutReason, { reasons, secondVotes = secondVoteWording }: RowWording): string {
+function nameReason(reason: LeftOutReason, { reasons, secondVotes }: RowWording): string {
   return reason === "replaced" || reason === "voided" ? secondVotes.reasons[reason] : reasons[reason];
 }

@@ -9,16 +9,11 @@ export type TableWording = {
     Record<"tableOriginal" | "tableColumns" | "tableIgnored" | "tableFilter" | "tableOptions" | "tableRows", string>
   >;
   original(sha256: string, isCompared: boolean): string;
-  /** @deprecated Only used without `leftOut`. */
-  rows(counted: number, leftOut: number): string;
-  /** Default: the English texts. */
-  readonly leftOut?: RowWording;
-  /** About what a job keeps to itself. Default: the English texts. */
-  readonly withheld?: { readonly original: string; readonly otherRows: string; readonly filter: CaveatWords };
+  readonly leftOut: RowWording;
+  /** About what a job keeps to itself. */
+  readonly withheld: { readonly original: string; readonly otherRows: string; readonly filter: CaveatWords };
   readonly met: string;
   readonly otherFile: string;
-  /** @deprecated Unused. Such a certificate is refused. */
-  readonly hiddenReading: string;
   readonly unmet: Readonly<Record<"hidden" | "differs" | "unrecorded" | "untrue" | "unreadable", string>>;
 };
 
@@ -30,10 +25,7 @@ export type RowWording = {
   line(line: number): string;
   /** Each follows a count or a line. */
   readonly reasons: Readonly<Record<Exclude<LeftOutReason, "replaced" | "voided">, string>>;
-  /** Default: the English texts. */
-  readonly secondVotes?: SecondVoteWording;
-  /** @deprecated Unused. Such a certificate is refused. */
-  readonly privateFilter: string;
+  readonly secondVotes: SecondVoteWording;
   readonly ownCopy: string;
 };
 
@@ -47,7 +39,7 @@ export type SecondVoteWording = {
 };
 
 /** The English texts about second votes. */
-export const secondVoteWording: SecondVoteWording = {
+const secondVoteWording: SecondVoteWording = {
   label: "Second votes",
   reasons: { replaced: "as replaced by a second vote", voided: "as conflicting votes" },
   stated: (replaced, voided) =>
@@ -57,7 +49,7 @@ export const secondVoteWording: SecondVoteWording = {
 };
 
 /** The English texts. */
-export const tableWording: Required<TableWording> = {
+export const tableWording: TableWording = {
   caveats: {
     tableGuessed: {
       label: "table not confirmed",
@@ -94,7 +86,6 @@ export const tableWording: Required<TableWording> = {
     isCompared
       ? `SHA-256 ${sha256}. Read as follows, it yields the job's data.`
       : `SHA-256 ${sha256}, read as follows, says the requester. Only a check with that file proves it.`,
-  rows: (counted, leftOut) => `${counted} counted, ${leftOut} left out`,
   leftOut: {
     caveat: {
       label: "rows left out",
@@ -115,8 +106,6 @@ export const tableWording: Required<TableWording> = {
       heading: "as a repeated heading",
     },
     secondVotes: secondVoteWording,
-    privateFilter:
-      "That hash also covers how a table is read, which can't be checked because the job keeps a filter private.",
     ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",
   },
   withheld: {
@@ -130,7 +119,6 @@ export const tableWording: Required<TableWording> = {
   },
   met: "Your table yields the job's data.",
   otherFile: "The job names another file as its original, so the two may differ in what was left out.",
-  hiddenReading: "That hash also covers how a table is read, which can't be checked while the data is hidden.",
   unmet: {
     hidden:
       "It doesn't show its data and a known program, so it can't be compared with your table. Ask for a certificate that shows everything.",

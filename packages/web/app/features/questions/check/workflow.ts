@@ -29,8 +29,7 @@ type Terms = Omit<StartCheckParameters, "identityDocument"> & { readonly stateme
 export async function start(session: CheckSession, form: AskDraft, terms: Terms): Promise<string> {
   const { name, birthDate, documentNumber } = form;
   const identityDocument = { name, birthDate, documentNumber };
-  const app = new URL(".", document.baseURI).href;
-  const started = await startCheck(toCheckClient(session, form), { ...terms, identityDocument, app });
+  const started = await startCheck(toCheckClient(session, form), { ...terms, identityDocument });
 
   const check: OpenCheck = { version: 1, started, statement: terms.statement, form, createdAt: Date.now() };
   await writeSetting(checkSetting(session.networkKey, started.id), check);
@@ -76,6 +75,7 @@ function toCheckClient({ client, relays }: CheckSession, form: AskDraft): Parame
     get network() {
       return client.network;
     },
+    ownApp: new URL(".", document.baseURI).href,
     relays,
     sending: (send, key) => spending(key, send),
     queryStore: { ...queryStore, put: (record) => queryStore.put({ ...record, label }) },
