@@ -1,8 +1,8 @@
-import { ceilDivide } from "@quorate/receipt-check/internal";
 import {
   type AttributeDefinition,
   type AttributeStatement,
   attributeOf,
+  ceilDivide,
   encodeStatement,
   evaluateStatement,
   SCORECARD_FIELDS,

@@ -1,15 +1,17 @@
 import { FatalError } from "@quorate/core";
-import { decimalBelow, parseWith, unixTime } from "@quorate/receipt-check/internal";
 import {
   type AttributeDefinition,
   attributeDefinitionSchema,
   attributeOf,
+  decimalBelow,
   hash,
   pack,
+  parseWith,
   SCORECARD_FIELDS,
   type ScorecardDefinition,
   schemaOf,
   scorecardDefinitionSchema,
+  unixTime,
   VALUE_LIMIT,
 } from "@quorate/receipt-check/internal/questions";
 import * as z from "zod";

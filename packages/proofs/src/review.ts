@@ -1,23 +1,28 @@
 import { datasetIdOf, FatalError, isQuorateError, type MarketDomain, type QuestionKey } from "@quorate/core/internal";
-import { address, decimalBelow, fieldElement, hash32, parseWith, unixTime } from "@quorate/receipt-check/internal";
 import type { KnownVerifiers } from "@quorate/receipt-check/internal/questions";
 import {
+  address,
   attributeOf,
   checkStatement,
   type DatasetDefinition,
   datasetDefinitionSchema,
   dateOf,
+  decimalBelow,
   definitionHash,
   describeStatement,
   describeValue,
   encodeStatement,
   evaluateStatement,
+  fieldElement,
+  hash32,
   NONCE_BITS,
+  parseWith,
   SECRET_BITS,
   type Statement,
   schemaOf,
   statementSchema,
   toJson,
+  unixTime,
 } from "@quorate/receipt-check/internal/questions";
 import type { Address, Hex } from "viem";
 import * as z from "zod";

@@ -20,8 +20,12 @@ export {
 export { describeValue } from "./describe.ts";
 export { assertField, FIELD_MODULUS, hash } from "./field.ts";
 export type { ExpectedStatement, VerifyReceiptParameters } from "./internal/accepts.ts";
-export { toJson } from "./internal/json.ts";
+export { ceilDivide } from "./internal/divide.ts";
+export { address, decimalBelow, fieldElement, hash32, parseWith, toJson, unixTime } from "./internal/json.ts";
+export { isByName, resolveExpected } from "./internal/resolve-expected.ts";
+export { sealSpelling } from "./internal/spelling.ts";
 export type { VerificationKey, VerificationPoints } from "./internal/verification-key.ts";
+export { type Phrases, type Wording, wordIntervals, wordStatement, wordValue } from "./internal/word-statement.ts";
 export { assessKey, findKeyRisk, isOnPublicPhase1 } from "./key-risk.ts";
 export { type IdentityDocument, NOBODY, normalizeIdentity, personOf } from "./person.ts";
 export { personLike } from "./person-like.ts";
@@ -76,3 +80,4 @@ export {
   verificationKeyFor,
 } from "./verifiers.ts";
 export { type ProofWords, type Signals, verificationKeyOf, verifyProof } from "./verify.ts";
+export { questionPhrases, refusalWords, signalWords } from "./words.ts";

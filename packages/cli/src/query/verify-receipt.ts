@@ -153,7 +153,7 @@ async function expectedStatement(
   providers: readonly string[],
   proofs: typeof import("@quorate/proofs/internal"),
 ): Promise<Statement> {
-  const { isByName, resolveExpected } = await import("@quorate/receipt-check/internal");
+  const { isByName, resolveExpected } = await import("@quorate/receipt-check/internal/questions");
   return readJsonFile(file, "statement", (json) => {
     if (typeof json !== "object" || json === null) return proofs.parseStatement(json);
     if ("proof" in json && proofs.parseReceipt(json).nullifier === shown.nullifier) {

@@ -88,7 +88,7 @@ export async function openLink(context: LinkClient, source: LinkSource, call: Ca
  *
  * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`
  */
-async function fetchAnnouncement(
+export async function fetchAnnouncement(
   relays: RelayClient,
   source: LinkSource,
   call: Call = {},

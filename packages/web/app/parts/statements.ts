@@ -6,7 +6,7 @@ import {
   wordIntervals,
   wordStatement,
   wordValue,
-} from "@quorate/receipt-check/internal";
+} from "@quorate/receipt-check/internal/questions";
 import { formatDay, formatDecimal } from "../lib/format.ts";
 
 /** The build translates the values. */

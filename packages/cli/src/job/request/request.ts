@@ -87,7 +87,7 @@ export function checkFlags(options: RequestOptions): void {
  *
  * @param wallTimeMs - The program's time limit, which determines the default commit window.
  */
-export function parseJobOptions(
+function parseJobOptions(
   options: RequestOptions,
   token: Token,
   wallTimeMs = 0,

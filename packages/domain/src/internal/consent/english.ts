@@ -1,4 +1,4 @@
-import { questionPhrases } from "@quorate/receipt-check/internal";
+import { questionPhrases } from "@quorate/receipt-check/internal/questions";
 import type { Words } from "./words.ts";
 
 /** The consent page in English. */

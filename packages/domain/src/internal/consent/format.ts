@@ -1,6 +1,6 @@
 // Questions in the reader's language.
 import type { AttributeDefinition, Interval, Statement } from "@quorate/proofs/internal";
-import { type Wording, wordIntervals, wordStatement, wordValue } from "@quorate/receipt-check/internal";
+import { type Wording, wordIntervals, wordStatement, wordValue } from "@quorate/receipt-check/internal/questions";
 import type { Words } from "./words.ts";
 
 /** Such as `annual income is at least 100,000 USD as of Nov 22, 2026`. */

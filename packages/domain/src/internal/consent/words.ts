@@ -1,4 +1,4 @@
-import type { Phrases } from "@quorate/receipt-check/internal";
+import type { Phrases } from "@quorate/receipt-check/internal/questions";
 import type { LoginProblem } from "./login-problems.ts";
 import type { Obstacle } from "./review.ts";
 import type { CodeProblem } from "./sign-in.ts";

@@ -22,7 +22,7 @@ import {
   type Statement,
   schemaOf,
 } from "@quorate/proofs/internal";
-import { sealSpelling } from "@quorate/receipt-check/internal";
+import { sealSpelling } from "@quorate/receipt-check/internal/questions";
 import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual, keccak256, numberToHex } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";

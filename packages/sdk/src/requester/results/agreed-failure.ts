@@ -29,9 +29,7 @@ export function agreedFailure(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex
     failure === undefined ? "with an exit code above 65535" : describeFailure(getName(failure.cause), failure.exitCode);
   const limit = failure && LIMITS[failure.cause];
   const advice =
-    limit === undefined
-      ? "See why with `quorate job preview` (in code: `estimateJob`) and fix it"
-      : `Raise ${limit}`;
+    limit === undefined ? "See why with `quorate job preview` (in code: `estimateJob`) and fix it" : `Raise ${limit}`;
   return new FatalError(
     "JOB_FAILED",
     `The program of job ${jobId} failed the same way everywhere: ${words}. ${advice}, then request the job again.`,

@@ -1,6 +1,6 @@
 import type { Receipt } from "@quorate/proofs/internal";
 import type { CheckedReceipt, CheckStep, JudgedReceipt } from "@quorate/receipt-check/internal";
-import { signalWords } from "@quorate/receipt-check/internal";
+import { signalWords } from "@quorate/receipt-check/internal/questions";
 import { CircleAlert, CircleCheck, CircleDashed, CircleHelp } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatMoment } from "../../lib/format.ts";

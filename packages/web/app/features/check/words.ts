@@ -1,5 +1,5 @@
 import type { CheckStep, JudgedReceipt } from "@quorate/receipt-check/internal";
-import { refusalWords } from "@quorate/receipt-check/internal";
+import { refusalWords } from "@quorate/receipt-check/internal/questions";
 import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment } from "@quorate/receipt-check/internal/verdict";
 
 /** Whether a receipt is about the person whose ID details were typed; `open` while none were, `nobody` where the record has none. */
