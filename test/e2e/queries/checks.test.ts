@@ -281,7 +281,7 @@ describe("a check", { timeout: 900_000 }, () => {
     const { client } = await createClient(t);
     const providerUrl = market.network.domains[0];
     const renamed = { ...market.relays, urls: ["http://relay.invalid"] };
-    const { url, warning } = await startCheck({ ...client, relays: renamed }, { ...question, app: market.url });
+    const { url, warning } = await startCheck({ ...client, relays: renamed, ownApp: market.url }, question);
     assert.deepEqual([url.slice(0, -22), warning], [`${providerUrl}/consent/`, undefined]);
 
     const separate = { ...renamed, publish: async () => ({ accepted: renamed.urls, failed: [] }) };
@@ -297,12 +297,12 @@ describe("a check", { timeout: 900_000 }, () => {
     };
     const unnamed = { ...client, fetch: withoutPage, network: { ...client.network, app: undefined } };
     const named = { ...question, providerUrl: market.network.domains[0] };
-    const app = "https://lender.invalid/";
+    const ownApp = "https://lender.invalid/";
     await assertCode(startCheck(unnamed, named), "APP_NOT_FOUND");
-    assert.ok((await startCheck(unnamed, { ...named, app })).url.startsWith(app));
+    assert.ok((await startCheck({ ...unnamed, ownApp }, named)).url.startsWith(ownApp));
 
     const relays = { ...market.relays, urls: [...market.relays.urls, market.url] };
-    const { url, warning = "" } = await startCheck({ ...unnamed, relays }, { ...named, app });
+    const { url, warning = "" } = await startCheck({ ...unnamed, relays, ownApp }, named);
     assert.equal(url.slice(0, -22), `${market.url}#/answer/`);
     assert.match(warning, /could read the person's record/);
     assert.equal((await openLink(url)).request.person, personOf(testPeople.above));

@@ -61,14 +61,13 @@ async function listKeys(market: WebMarket, folder: string): Promise<string[]> {
 test("a lender and the relays get no amount, key or login during a check", async ({ visit, market }, testInfo) => {
   const network = join(market.folder, "network.json");
   const lender = await connect({ network, wallet: testWallet(), home: testInfo.outputPath("lender"), onWarning() {} });
-  // The lender hosts the web app, and asks for its link to open there.
+  // The lender hosts the web app.
   const returnUrl = `${market.url}manifest.json`;
   const statement = { attribute: "annual income", atLeast: "100000 USD" };
   const check = await lender.startCheck({
     statement,
     identityDocument: testPeople.above,
     maxPrice: "1",
-    app: market.url,
     returnUrl,
   });
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { sealSpelling } from "@quorate/receipt-check/internal";
+import { sealSpelling } from "@quorate/receipt-check/internal/questions";
 import { type MockReceiptParameters, mockQueryMarket } from "@quorate/receipt-check/testing";
 import { startRpcNode } from "@quorate/testkit";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";

@@ -78,14 +78,17 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
         answer,
         isYes: verdict === "accepted" && answer,
         statement: "income is at least 100,000 EUR",
-        facts: verdict === "refused" ? { refusal: "" } : {
-          answer,
-          chain: { unanchored: "not-asked", unknown: "unknown" }[verdict as string] ?? "confirmed",
-          isProviderTrusted: verdict !== "untrusted",
-          question: verdict === "unspecified" ? "open" : "expected",
-          person: verdict === "unspecified" ? "open" : "expected",
-          hasIdDetails: true,
-        },
+        facts:
+          verdict === "refused"
+            ? { refusal: "" }
+            : {
+                answer,
+                chain: { unanchored: "not-asked", unknown: "unknown" }[verdict as string] ?? "confirmed",
+                isProviderTrusted: verdict !== "untrusted",
+                question: verdict === "unspecified" ? "open" : "expected",
+                person: verdict === "unspecified" ? "open" : "expected",
+                hasIdDetails: true,
+              },
         askerPresent: false,
         steps: [],
         signals: [],
