@@ -137,9 +137,10 @@ export async function readHeading(
 ): Promise<{ readonly columns: readonly string[]; readonly isInDoubt: boolean }> {
   const readColumns = (format: PrepareOptions) => unlessRefused(async () => (await readTable(table, format)).columns);
   const isCopy = claimed !== undefined && claimed.original !== sha256(table.bytes).slice(2);
-  const { encoding, delimiter, header, keepLines } = claimed?.choices ?? {};
+  const { delimiter, header, keepLines } = claimed?.choices ?? {};
 
-  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding, delimiter, header, keepLines });
+  // The programs read UTF-8, whatever encoding the record names.
+  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding: "utf-8", delimiter, header, keepLines });
   const isAsClaimed = columns !== undefined && !(isCopy && mapByHeadings(columns, table).ignore.length > 0);
   if (isAsClaimed) return { columns, isInDoubt: false };
 

@@ -6,15 +6,22 @@ import { type Program, programs } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import type { TableMapping } from "@quorate/tables/internal";
 import { type PublicClient, sha256 } from "viem";
-import { checkCertificate } from "../certificates/check-certificate.ts";
-import { getDrawDigest } from "../draws/registry.ts";
-import { toFixedDraw } from "../draws/to-fixed-draw.ts";
-import { loadProgram } from "../load/load-program.ts";
-import { NO_ORIGINAL, serializeRecord } from "../tables/record.ts";
-import { examplePackage } from "../testing/example-package.ts";
-import { BY_BEACON, COMMITTED_AT, createDrawChain, DRAW, getDrawArguments, SEED_TIME } from "../testing/locked-draw.ts";
-import { buildLink, buildResult, ELECTION, market } from "../testing/opened-link.ts";
-import { checkLinkResult } from "./check-link.ts";
+import { checkCertificate } from "../../../packages/sdk/src/certificates/check-certificate.ts";
+import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
+import { toFixedDraw } from "../../../packages/sdk/src/draws/to-fixed-draw.ts";
+import { checkLinkResult } from "../../../packages/sdk/src/links/check-link.ts";
+import { loadProgram } from "../../../packages/sdk/src/load/load-program.ts";
+import { NO_ORIGINAL, serializeRecord } from "../../../packages/sdk/src/tables/record.ts";
+import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
+import {
+  BY_BEACON,
+  COMMITTED_AT,
+  createDrawChain,
+  DRAW,
+  getDrawArguments,
+  SEED_TIME,
+} from "../../../packages/sdk/src/testing/locked-draw.ts";
+import { buildLink, buildResult, ELECTION, market } from "../../../packages/sdk/src/testing/opened-link.ts";
 
 type Rows = readonly (readonly string[])[];
 
@@ -175,6 +182,27 @@ test("tickets below a line that the program skips are named", async () => {
     const pkg = await buildPackage(DRAW, `${line}\nname,tickets\nAda,1\nBela,900\n`);
     assert.ok((await listObjections(DRAW, pkg)).includes("otherColumns"), line);
     assert.deepEqual(await listObjections(DRAW, pkg, toMapping(["name"])), ["refused"], line);
+  }
+});
+
+test("a mapping's encoding doesn't hide the tickets of a list that is saved as UTF-8", async () => {
+  const [announced, unannounced] = [["name", "tickets"], ["name"]].map(
+    (names): TableMapping => ({ ...toMapping(names), encoding: "utf-16le" }),
+  );
+  const { args } = (await buildPackage(DRAW, "")).manifest;
+
+  // Only an even number of bytes can be mistaken for UTF-16.
+  for (const end of ["\n", "\n\n"]) {
+    const files = { "list.csv": utf8(`name,tickets\nÄda,1\nBéla,900${end}`) };
+    const loaded = await loadProgram({
+      program: "draw",
+      settings: getSettings(DRAW),
+      files,
+      table: { mapping: announced },
+    });
+    const pkg = { files: loaded.files, manifest: { ...loaded.manifest, args } };
+    assert.deepEqual(await listObjections(DRAW, pkg, announced), []);
+    assert.deepEqual(await listObjections(DRAW, pkg, unannounced), ["refused"]);
   }
 });
 
