@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-test("the main entry bundles for browsers, without Node, snarkjs or circomlibjs", async () => {
+test("everything but the prover bundles for browsers, without Node, snarkjs or circomlibjs", async () => {
   const result = await build({
-    entryPoints: [fileURLToPath(new URL("./index.ts", import.meta.url))],
+    entryPoints: [fileURLToPath(new URL("./internal.ts", import.meta.url))],
     bundle: true,
     write: false,
     metafile: true,

@@ -3,9 +3,11 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-test("the main entry bundles for browsers without any Node.js module", async () => {
+const ENTRIES = ["index", "actions", "certificates", "draws", "jobs", "orders", "steps"];
+
+test("the entry points for browsers bundle without any Node.js module", async () => {
   const result = await build({
-    entryPoints: [fileURLToPath(new URL("./index.ts", import.meta.url))],
+    entryPoints: ENTRIES.map((entry) => fileURLToPath(new URL(`./${entry}.ts`, import.meta.url))),
     bundle: true,
     write: false,
     metafile: true,
