@@ -65,6 +65,11 @@ it("a stored job and batch each stop one call, and are continued by the id that 
   assert.deepEqual([job.jobId, job.text, job.dishonest], [jobIds[0], "42\n", []]);
   assert.match(job.warnings.join(), /read differently/);
 
+  // From then on, that id is only this call's.
+  assert.equal((await quorate.runJob({ ...reload(jobs[0]), id: jobId }, options)).jobId, jobIds[0]);
+  const otherData = { ...reload(jobs[0]), id: jobId, args: ["other"] };
+  await assert.rejects(quorate.runJob(otherData, options), { code: "RUN_UNKNOWN" });
+
   const fewer = { ...reload(batch), id: batchId, tasks: batch.tasks.slice(1) };
   await assert.rejects(quorate.runBatch(fewer, options), { code: "BATCH_CHANGED" });
 

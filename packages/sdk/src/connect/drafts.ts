@@ -4,7 +4,7 @@ import { findLockedVersion, isListLocked } from "../draws/find-locked.ts";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import type { JobClient } from "../jobs/client.ts";
-import type { Reservation } from "../jobs/engine/state.ts";
+import type { BegunCall } from "../jobs/engine/state.ts";
 import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { getDrawer, getDrawSettings } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobCall, JobDraft } from "../jobs/prepare/types.ts";
@@ -22,12 +22,11 @@ import { requireTrust } from "./trust.ts";
 import { createWarningHooks } from "./warning-hooks.ts";
 
 /** One call of a connection. */
-export type Call = {
+export type Call = BegunCall & {
   readonly context: ConnectionContext;
   readonly client: JobClient;
   readonly signal: AbortSignal | undefined;
   readonly warn: (message: string) => void;
-  readonly reservation?: Reservation | undefined;
 };
 
 export type Job = WithFrontEnd<JobRequest>;

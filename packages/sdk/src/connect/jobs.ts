@@ -128,11 +128,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
       checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
 
-      return withReservation(
-        getClient(),
-        { kind: "job", id: request.id, signal: options.signal },
-        async (reservation) =>
-          runRequest({ ...(await begin(options)), reservation }, request, { ...defaults, ...options }),
+      return withReservation(getClient(), { kind: "job", id: request.id, signal: options.signal }, async (begun) =>
+        runRequest({ ...(await begin(options)), ...begun }, request, { ...defaults, ...options }),
       );
     },
 
@@ -146,11 +143,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
       checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
 
-      return withReservation(
-        getClient(),
-        { kind: "batch", id: request.id, signal: options.signal },
-        async (reservation) =>
-          runBatchRequest({ ...(await begin(options)), reservation }, request, { diagnose, ...options }),
+      return withReservation(getClient(), { kind: "batch", id: request.id, signal: options.signal }, async (begun) =>
+        runBatchRequest({ ...(await begin(options)), ...begun }, request, { diagnose, ...options }),
       );
     },
 

@@ -24,7 +24,7 @@ export async function runRequest(
   request: Job,
   options: RunOptions,
 ): Promise<RunOutput & Notes> {
-  const { client, warn, warnings, reservation } = call;
+  const { client, warn, warnings, calledAt, reservation } = call;
   const job = toJobCall(call.context, request, "run");
   const inputs = await hashInputs(request);
   const callHash = hashJobCall(client, inputs, { ...job, label: request.label }, request.frontEnd?.defaultTerms);
@@ -57,7 +57,7 @@ export async function runRequest(
       warn(OTHER_MAPPING);
   };
 
-  const unloaded = { ...job, reservation, callHash, warn, load, onLookup };
+  const unloaded = { ...job, calledAt, reservation, callHash, warn, load, onLookup };
   const output = await withJob(client, unloaded, { ...options, opensNow: true }, (session) =>
     finishJob(session, options, job.id),
   );
@@ -70,12 +70,12 @@ export async function runBatchRequest(
   request: WithFrontEnd<BatchRequest>,
   options: BatchOptions,
 ): Promise<BatchResult & Notes> {
-  const { client, warnings, reservation } = call;
+  const { client, warnings, calledAt, reservation } = call;
   const inputs = await hashInputs(request);
   const { draft, tables } = await toBatchDraft(call, request);
 
   const isUnchanged = inputs === (await hashInputs(request));
   const callHash = isUnchanged ? hashBatchCall(client, inputs, draft.tasks) : undefined;
-  const batch = await runBatchDraft(client, { ...draft, reservation, callHash }, options);
+  const batch = await runBatchDraft(client, { ...draft, calledAt, reservation, callHash }, options);
   return withPlainJson({ ...decodeResults(batch), warnings, tables });
 }

@@ -22,13 +22,15 @@ const KEY = getRunKey(account, "May");
 function setUp() {
   const runStore = memoryRunStore();
   const reserve = <T>(use: (reservation: Reservation) => Promise<T>, id = "May", kind: "job" | "batch" = "job") =>
-    withReservation({ ...account, runStore }, { kind, id, signal: undefined }, (held) => use(held as Reservation));
+    withReservation({ ...account, runStore }, { kind, id, signal: undefined }, (held) =>
+      use(held.reservation as Reservation),
+    );
   return { runStore, elsewhere: { ...runStore }, reserve };
 }
 
 test("a call without an id reserves nothing", async () => {
   const target = { kind: "job", id: undefined, signal: undefined } as const;
-  assert.equal(await withReservation(account, target, async (reservation) => reservation), undefined);
+  assert.equal(await withReservation(account, target, async ({ reservation }) => reservation), undefined);
 });
 
 test("a job and a batch with one id have different keys", async () => {

@@ -7,7 +7,7 @@ import type { RunStore } from "../internal/storage/run-store.ts";
 import type { JobClient } from "./client.ts";
 import { claim } from "./engine/claim.ts";
 import { getBatchKey, getRunKey } from "./engine/identity.ts";
-import type { Reservation } from "./engine/state.ts";
+import type { BegunCall } from "./engine/state.ts";
 
 type Target = {
   readonly kind: "job" | "batch";
@@ -29,13 +29,13 @@ const calls = new Set<Call>();
 export async function withReservation<T>(
   client: JobClient,
   { kind, id, signal }: Target,
-  use: (reservation: Reservation | undefined) => Promise<T>,
+  use: (begun: BegunCall) => Promise<T>,
 ): Promise<T> {
-  if (id === undefined) return await use(undefined);
-
-  const key = kind === "job" ? getRunKey(client, id) : getBatchKey(client, { id });
   const { runStore, clock = systemClock } = client;
   const calledAt = clock.now();
+  if (id === undefined) return await use({ calledAt });
+
+  const key = kind === "job" ? getRunKey(client, id) : getBatchKey(client, { id });
   const call = { runStore, key, isCanceled: false };
   calls.add(call);
 
@@ -48,7 +48,7 @@ export async function withReservation<T>(
     const { saved, unlock } = await claim(client, key, signal);
     try {
       await runStore.put(RESERVED_PREFIX + key, encodeReservation(marker));
-      return await use({ key, saved, calledAt, requireActive });
+      return await use({ calledAt, reservation: { key, saved, requireActive } });
     } finally {
       // The record means nothing without the lock, so it may stay behind.
       await runStore.delete(RESERVED_PREFIX + key).catch(() => {});

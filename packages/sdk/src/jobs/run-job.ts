@@ -99,7 +99,7 @@ export async function isUnpaid(
 }
 
 function withDraft<T>(client: JobClient, draft: JobDraft, call: StartOptions, use: Use<T>): Promise<T> {
-  return withReservation(client, { kind: "job", id: draft.id, signal: call.signal }, (reservation) =>
-    withJob(client, { ...draft, reservation, load: async () => draft }, call, use),
+  return withReservation(client, { kind: "job", id: draft.id, signal: call.signal }, (begun) =>
+    withJob(client, { ...draft, ...begun, load: async () => draft }, call, use),
   );
 }

@@ -10,7 +10,7 @@ import { getRequesterContext, type JobClient } from "./client.ts";
 import { type Claim, claimJobRun, claimNewRun, type FoundRun, idReused, requireLock } from "./engine/claim.ts";
 import { isSavedId } from "./engine/identity.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
-import { loadState } from "./engine/saved-state.ts";
+import { loadState, saveState } from "./engine/saved-state.ts";
 import { getFirstJob, type RunState } from "./engine/state.ts";
 import { getInterpreterToSave, getMovedPackage } from "./fallback.ts";
 import { identifyDraft, identifyMoved } from "./find/find-job.ts";
@@ -24,7 +24,7 @@ import type { JobCall, JobDraft, PackagedDraft, SizedWork } from "./prepare/type
 import { resolveRunTerms } from "./pricing/prices.ts";
 import { repeatSession } from "./resume-session.ts";
 import { getRuntime } from "./runtime.ts";
-import { indexCall, markKnown } from "./storage/run-index.ts";
+import { indexCall, isRunWithoutId, markKnown } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
@@ -59,7 +59,7 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
     if (loaded.given === undefined) throw loaded.error;
     await job.reservation?.requireActive();
     if (isSavedId(job.id)) throw savedIdUnknown();
-    if (job.id === undefined) await stopForUnhashedRuns(client, "job", signal);
+    await stopForUnhashedRuns(client, "job", known, signal);
 
     const { draft } = loaded;
     if (draft === undefined) {
@@ -112,14 +112,14 @@ async function prepare(client: JobClient, draft: JobDraft): Promise<PreparedDraf
 
 async function continuePaid(
   client: JobClient,
-  { run, pkg, isChanged, isPreviousVersion }: FoundRun,
+  { run: saved, pkg, isChanged, isPreviousVersion }: FoundRun,
   { job, draft, error }: Loaded & { readonly job: JobCall },
   call: RunOptions,
 ): Promise<JobSession> {
-  if (run.callHash === undefined && job.id === undefined) await markKnown(client.runStore, run.key);
+  const run = await bindToCall(client, saved, job);
 
   if (draft !== undefined && !isChanged && !isPreviousVersion) {
-    const isOwn = run.callHash !== undefined && run.callHash === draft.callHash;
+    const isOwn = saved.callHash !== undefined && saved.callHash === draft.callHash;
     if (!isOwn) requireSameInterpreter(run, draft);
     return await repeatSession(client, run, { draft, pkg }, call);
   }
@@ -133,6 +133,18 @@ async function continuePaid(
   return await repeatSession(client, run, { draft: later, pkg: undefined }, call);
 }
 
+/** A run without a call hash stops no call once its own has found it. Its `saved:` ID then serves only that call. */
+async function bindToCall({ runStore }: JobClient, run: RunState, { id, callHash }: JobCall): Promise<RunState> {
+  if (run.callHash !== undefined) return run;
+  if (id === undefined) await markKnown(runStore, run.key);
+  if (!isSavedId(id) || callHash === undefined) return run;
+
+  const bound = { ...run, callHash };
+  if (isRunWithoutId(run.key)) await indexCall(runStore, bound);
+  await saveState(runStore, bound);
+  return bound;
+}
+
 /** Prepares a run under a key that the call has locked. It replaces the unpaid request that is `saved` there. */
 async function withNewRun<T>(
   client: JobClient,
@@ -142,7 +154,7 @@ async function withNewRun<T>(
 ): Promise<T> {
   const runtime = getRuntime(client);
   const { context } = runtime;
-  const { id, label, callHash, reservation, package: pkg } = draft;
+  const { id, label, callHash, calledAt = 0, reservation, package: pkg } = draft;
   const { signal } = call;
 
   const status = saved && (await readPartStatus(runtime, saved, 0, signal));
@@ -153,7 +165,7 @@ async function withNewRun<T>(
     );
 
   // A cancellation also ends the calls that were waiting for the same run.
-  const isCanceledSince = reservation !== undefined && (status?.record.canceledAt ?? 0) > reservation.calledAt;
+  const isCanceledSince = reservation !== undefined && (status?.record.canceledAt ?? 0) > calledAt;
   if (status !== undefined && isCanceledSince && saved?.finishedAt !== undefined) assertNotCanceled(status.record);
 
   const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);

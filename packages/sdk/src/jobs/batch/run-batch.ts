@@ -52,8 +52,8 @@ export async function runBatch(
 
   const warnings: string[] = [];
   const draft = { ...toDraftBatch(client, parameters), warn: (text: string) => warnings.push(text) };
-  const output = await withReservation(client, { kind: "batch", id: draft.id, signal: options.signal }, (reservation) =>
-    runBatchDraft(client, { ...draft, reservation }, options),
+  const output = await withReservation(client, { kind: "batch", id: draft.id, signal: options.signal }, (begun) =>
+    runBatchDraft(client, { ...draft, ...begun }, options),
   );
   return warnings.length === 0 ? output : withPlainJson({ ...output, warnings });
 }

@@ -132,7 +132,7 @@ test("an id is only free for other work once its request is canceled and known t
   const { client, save, chain, phases, update } = await setUpRuns();
   const key = getRunKey(client, "May");
   const claim = (saved?: RunState) =>
-    claimNewRun(client, { ...other, reservation: { key, saved, calledAt: 0, requireActive: async () => {} } });
+    claimNewRun(client, { ...other, reservation: { key, saved, requireActive: async () => {} } });
   assert.deepEqual([await claim(), await findJobOfId(client, "May")], [{ key, saved: undefined }, undefined]);
 
   const saved = await save({ key });

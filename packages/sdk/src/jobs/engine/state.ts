@@ -82,10 +82,16 @@ export type RunState = {
 export type Reservation = {
   readonly key: string;
   readonly saved: RunState | undefined;
-  /** In Unix milliseconds. */
-  readonly calledAt: number;
   /** @throws FatalError `JOB_CANCELED` if the `id` was canceled since the call began. */
   requireActive(): Promise<void>;
+};
+
+/** What a call notes before it loads anything. */
+export type BegunCall = {
+  /** In Unix milliseconds. */
+  readonly calledAt?: number | undefined;
+  /** Set if the call has an `id`. */
+  readonly reservation?: Reservation | undefined;
 };
 
 /** The numbers of a part's tasks, including those that are left out. */

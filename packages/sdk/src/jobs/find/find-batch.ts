@@ -25,7 +25,7 @@ export async function withSavedBatch(client: JobClient, draft: BatchDraft, signa
   const { value: found } = await matchRuns({ ...draft, package: current }, openBatches(client, draft)).next();
   const match = found ?? (await findNamedBatch(client, draft));
   if (match === undefined) {
-    if (draft.id === undefined && draft.fingerprint === undefined) await stopForUnhashedRuns(client, "batch", signal);
+    if (draft.fingerprint === undefined) await stopForUnhashedRuns(client, "batch", draft, signal);
     return draft;
   }
 

@@ -43,7 +43,10 @@ export async function* findJobRuns(client: JobClient, call: JobCall & Identities
     findByPackage: async (pkg) => ((await findDifference(client, saved, withPackage(pkg))) ? [] : [saved]),
   });
 
-  if (isSavedId(call.id) && saved.callHash === undefined) yield { run: saved, isChanged: true };
+  if (!isSavedId(call.id) || saved.callHash !== undefined) return;
+
+  const changed = record && (await findChangedTerm(record, withGivenPrice(call), "sufficient"));
+  if (changed === undefined) yield { run: saved, isChanged: true };
 }
 
 async function findOpenByCall(client: JobClient, callHash: string): Promise<RunState[]> {

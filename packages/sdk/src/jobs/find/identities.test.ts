@@ -125,6 +125,7 @@ test("a run without a call hash is found by its saved id, whatever the call load
     [await finds(client, { ...other, id: "May" }), await finds(client, { ...other, id })],
     [false, true],
   );
+  assert.equal(await finds(client, { ...other, id, public: true }), false);
 
   await save({ key: getRunKey(client, "May"), callHash: CALL_HASH });
   assert.equal(await finds(client, { ...other, id }), false);

@@ -7,6 +7,7 @@ import { JOB, OTHER_JOB, Phase } from "../../testing/unpaid-jobs.ts";
 import { claimNewRun } from "../engine/claim.ts";
 import { getBatchKey, getRunKey, toSavedId } from "../engine/identity.ts";
 import type { RunState } from "../engine/state.ts";
+import type { JobCall } from "../prepare/types.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { stopForUnhashedRuns } from "./unhashed-runs.ts";
 
@@ -37,24 +38,37 @@ async function setUp() {
     });
 
   /** The IDs that the stop names. */
-  const stop = (kind: "job" | "batch", caller = own, signal?: AbortSignal) =>
-    stopForUnhashedRuns(caller, kind, signal).catch((error: unknown) => {
-      if (!isQuorateError(error, "RUN_UNMATCHED")) throw error;
-      const ids = String(error.details?.ids);
-      for (const id of ids.split(" ")) assert.ok(error.message.includes(`id: "${id}"`));
-      return ids;
-    });
+  const stop = (kind: "job" | "batch", caller = own, signal?: AbortSignal, call: Partial<JobCall> = {}) =>
+    stopForUnhashedRuns(caller, kind, { callHash: CALL_HASH, calledAt: Date.now(), ...call }, signal).catch(
+      (error: unknown) => {
+        if (!isQuorateError(error, "RUN_UNMATCHED")) throw error;
+        const ids = String(error.details?.ids);
+        for (const id of ids.split(" ")) assert.ok(error.message.includes(`id: "${id}"`));
+        return ids;
+      },
+    );
   return { ...runs, client: own, save, saveBatch, stop };
 }
 
-test("paid jobs stop one call, which names them all", async () => {
-  const { save, stop, phases } = await setUp();
+test("paid jobs stop the calls that have begun, which name them all, and no later one", async () => {
+  const { client, save, stop, phases } = await setUp();
   phases.set(OTHER_JOB.jobId, Phase.Accepted);
   const runs = [await save({ createdAt: Date.now() - 11 * HOUR_MS }), await save({ job: OTHER_JOB })];
 
-  const stops = await Promise.all([stop("job"), stop("job")]);
-  assert.deepEqual(stops.filter(Boolean), [runs.map(({ key }) => toSavedId(key)).join(" ")]);
+  const begun = { calledAt: Date.now() - 1_000 };
+  const stopBegun = () => stop("job", client, undefined, begun);
+  // The last one was slow to load.
+  const stops = [...(await Promise.all([stopBegun(), stopBegun()])), await stopBegun()];
+  assert.deepEqual(stops, Array(3).fill(runs.map(({ key }) => toSavedId(key)).join(" ")));
   assert.equal(await stop("job"), undefined);
+});
+
+test("a call with an id or its own package is neither stopped, nor uses up the stop", async () => {
+  const { client, save, stop } = await setUp();
+  const { key } = await save();
+  for (const call of [{ id: "May" }, { callHash: undefined }])
+    assert.equal(await stop("job", client, undefined, call), undefined);
+  assert.equal(await stop("job"), toSavedId(key));
 });
 
 test("a batch stops one batch at any age, and a job doesn't use that up", async () => {
@@ -125,7 +139,7 @@ test("with its id, a call that loads another package is told of a paid run, and 
   const { client, save, phases } = await setUp();
   const key = getRunKey(client, "May");
   const saved = await save({ key });
-  const reservation = { key, saved, calledAt: 0, requireActive: async () => {} };
+  const reservation = { key, saved, requireActive: async () => {} };
   const claim = () => claimNewRun(client, { ...DRAFT, package: OTHER_PACKAGE, callHash: CALL_HASH, reservation });
 
   await assert.rejects(claim(), { code: "RUN_ID_REUSED", message: new RegExp(toSavedId(key)) });

@@ -2,12 +2,14 @@
 // without an `id` pays, the user hears of each such run once, and decides.
 import { FatalError, waitForLock } from "@quorate/core/internal";
 import { type Hex, isAddressEqual } from "viem";
+import * as z from "zod";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { BATCH_PREFIX, getBatchKey, toSavedId } from "../engine/identity.ts";
 import { parseState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
+import type { JobCall } from "../prepare/types.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
 import { listUnclosedKeys, listUnknownKeys, markKnown } from "../storage/run-index.ts";
 
@@ -16,45 +18,74 @@ type Kind = "job" | "batch";
 const LOCK_KEY = "unhashed-runs";
 const LOCK_POLL_MS = 50;
 
+const LAST_STOP_PREFIX = "last-stop-";
+const lastStopSchema = z.object({ version: z.literal(1), at: z.number(), keys: z.array(z.string()) });
+
 /** An error's message lists this many runs, and its details all. */
 const MAX_LISTED = 20;
 
 /**
  * Stops a call that has found no paid run of its own, if the store has one without a call hash that it might repeat.
- * Each run does that once. A job can't repeat a batch, so neither uses up the other's stop.
+ * Each run does that once, to all calls that have begun by then: none of them was made in reply. A job can't repeat a
+ * batch, so neither uses up the other's stop.
  *
  * @throws FatalError `RUN_UNMATCHED`
  */
 export async function stopForUnhashedRuns(
   client: JobClient,
   kind: Kind,
+  { id, callHash, calledAt }: Pick<JobCall, "id" | "callHash" | "calledAt">,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { runStore } = client;
+  // Only a call that has a hash goes through a loader. A caller's own package always finds its run.
+  if (id !== undefined || callHash === undefined) return;
+
   const paid: RunState[] = [];
   for (const run of kind === "job" ? await readUnhashedJobs(client) : await readUnhashedBatches(client))
     if (await mayHavePaid(client, run, signal)) paid.push(run);
-  if (paid.length === 0) return;
+
+  const claimed = paid.length === 0 ? [] : await claimStop(client, kind, paid, signal);
+  const runs = claimed.length > 0 ? claimed : await readStoppedSince(client, kind, calledAt);
+  if (runs.length > 0) throw await runUnmatched(client, kind, runs);
+}
+
+/** Marks those of the runs that haven't stopped a call yet, and returns them. */
+async function claimStop(
+  client: JobClient,
+  kind: Kind,
+  paid: readonly RunState[],
+  signal: AbortSignal | undefined,
+): Promise<readonly RunState[]> {
+  const { runStore } = client;
+  const paidKeys = paid.map(({ key }) => key);
 
   // Locking a run itself would make its own call skip it.
   const unlock = await waitForLock(() => runStore.lock(LOCK_KEY), LOCK_POLL_MS, signal);
   try {
-    const unknown = new Set(
-      await listUnknownKeys(
-        runStore,
-        paid.map(({ key }) => key),
-      ),
-    );
-    const runs = paid.filter(({ key }) => unknown.has(key));
-    if (runs.length === 0) return;
-
-    const error = await runUnmatched(client, kind, runs);
+    const keys = await listUnknownKeys(runStore, paidKeys);
     signal?.throwIfAborted();
-    for (const { key } of runs) await markKnown(runStore, key);
-    throw error;
+    if (keys.length === 0) return [];
+
+    // This comes first, so that a call that no longer finds these runs finds it.
+    const at = getRequesterContext(client).clock.now();
+    await runStore.put(LAST_STOP_PREFIX + kind, JSON.stringify({ version: 1, at, keys }));
+    for (const key of keys) await markKnown(runStore, key);
+    return paid.filter(({ key }) => keys.includes(key));
   } finally {
     await unlock();
   }
+}
+
+/** The runs that have stopped another call since this one began. */
+async function readStoppedSince({ runStore }: JobClient, kind: Kind, calledAt = Infinity): Promise<RunState[]> {
+  const text = await runStore.get(LAST_STOP_PREFIX + kind);
+  if (text === undefined) return [];
+
+  const { at, keys } = lastStopSchema.parse(JSON.parse(text));
+  if (at <= calledAt) return [];
+
+  const runs = await Promise.all(keys.map(async (key) => parseState((await runStore.get(key)) ?? "", key)));
+  return runs.filter((run) => run !== undefined);
 }
 
 /** For an error about a call that differs from the run with its `id`. Empty if that run has a call hash. */
@@ -69,7 +100,7 @@ export function adviseSavedId({ key, callHash }: Pick<RunState, "key" | "callHas
 export function savedIdUnknown(): FatalError {
   return new FatalError(
     "RUN_UNKNOWN",
-    "This store has no paid run that this call can continue under that id. Nothing was paid. " +
+    "This store has no paid run that this call can continue under that id, with these terms and data. Nothing was paid. " +
       "Check the id, or leave it out to pay for new work.",
   );
 }

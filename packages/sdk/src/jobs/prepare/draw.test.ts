@@ -46,10 +46,7 @@ test("a list isn't locked if its requester declines, or cancels while they're as
     isCanceled = true;
     return true;
   };
-  await assertCode(
-    lock({ reservation: { key: "", saved: undefined, calledAt: 0, requireActive } }, { confirm }),
-    "JOB_CANCELED",
-  );
+  await assertCode(lock({ reservation: { key: "", saved: undefined, requireActive } }, { confirm }), "JOB_CANCELED");
   assert.deepEqual(chain.sent, []);
 });
 

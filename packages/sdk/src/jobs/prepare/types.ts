@@ -5,7 +5,7 @@ import type { PlannedJob, TermsComparison } from "../../requester/request/compar
 import type { JobOptions } from "../../requester/request/job-options.ts";
 import type { TriedTask } from "../../tasks/trial.ts";
 import type { BatchParameters } from "../batch/types.ts";
-import type { Reservation, RunState } from "../engine/state.ts";
+import type { BegunCall, RunState } from "../engine/state.ts";
 import type { Fallback } from "../fallback.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
@@ -14,15 +14,14 @@ import type { RunParameters } from "../types.ts";
 
 /** Parameters before preparation. Without a price, the run gets the suggested one. */
 export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
-  Omit<Identities, "package"> & {
+  Omit<Identities, "package"> &
+  BegunCall & {
     readonly options: PlannedJob["wishes"];
     /** Throws if no provider is trusted. A run that is paid for needs none. */
     readonly checkTrust?: (() => void) | undefined;
     readonly hooks?: PrepareHooks | undefined;
     /** The interpreter that the local run tries too. */
     readonly fallback?: Fallback | undefined;
-    /** Set if the call has an `id`. */
-    readonly reservation?: Reservation | undefined;
     /** Told if the run began with another package than its call makes today. */
     readonly warn?: ((message: string) => void) | undefined;
   };

@@ -84,7 +84,7 @@ export async function listUnknownKeys(store: RunStore, keys: readonly string[]):
   return keys.filter((key) => !known.has(key));
 }
 
-function isRunWithoutId(key: string): boolean {
+export function isRunWithoutId(key: string): boolean {
   return key.startsWith(RUN_PREFIX) && !key.startsWith(ID_PREFIX);
 }
 
