@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Package, utf8, withDataNote } from "@quorate/core/internal";
-import { type Program, programs } from "@quorate/programs";
+import { findProgram, type Program, programs } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import type { TableMapping } from "@quorate/tables/internal";
 import { type PublicClient, sha256 } from "viem";
@@ -204,6 +204,13 @@ test("a mapping's encoding doesn't hide the tickets of a list that is saved as U
     assert.deepEqual(await listObjections(DRAW, pkg, announced), []);
     assert.deepEqual(await listObjections(DRAW, pkg, unannounced), ["refused"]);
   }
+});
+
+test("a BLT file in Windows-1252 is green", async () => {
+  const program = findProgram("stv@1.1") ?? assert.fail();
+  const ballots = Buffer.from('3 1\n4 1 2 0\n2 2 3 0\n0\n"Ada"\n"Béla"\n"Chidi"\n"Board"\n', "latin1");
+  const pkg = await loadProgram({ program: "stv@1.1", settings: getSettings(program), files: { "a.blt": ballots } });
+  assert.deepEqual(await listObjections(program, pkg), []);
 });
 
 test("a record can't stand in for announced tickets that the list lacks", async () => {

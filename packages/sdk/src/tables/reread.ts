@@ -1,7 +1,7 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
 import { canonicalJson, equalBytes, isQuorateError } from "@quorate/core/internal";
-import { nameKey, type Program } from "@quorate/programs";
+import { nameKey, nativeFormat, type Program } from "@quorate/programs";
 import {
   type Cells,
   expectTable,
@@ -139,8 +139,9 @@ export async function readHeading(
   const isCopy = claimed !== undefined && claimed.original !== sha256(table.bytes).slice(2);
   const { delimiter, header, keepLines } = claimed?.choices ?? {};
 
-  // The programs read UTF-8, whatever encoding the record names.
-  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding: "utf-8", delimiter, header, keepLines });
+  // The programs read a table as UTF-8, whatever encoding the record names.
+  const encoding = nativeFormat(table.program, table.file, table.bytes) === undefined ? "utf-8" : undefined;
+  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding, delimiter, header, keepLines });
   const isAsClaimed = columns !== undefined && !(isCopy && mapByHeadings(columns, table).ignore.length > 0);
   if (isAsClaimed) return { columns, isInDoubt: false };
 
