@@ -141,6 +141,8 @@ test("finishes the checks that 9c138307 left at each stage, and pays once for ea
 }, async (t) => {
   const market = await restoreMarket(t, "9c138307");
   const { chain, network, home, checks } = market;
+  // The stored calls have an option that the upgrade page says to remove.
+  for (const { parameters } of Object.values<{ parameters: { app?: string } }>(checks)) delete parameters.app;
 
   // Anvil would go on from the time of the first block.
   await chain.test.setNextBlockTimestamp({ timestamp: BigInt(Math.ceil(Date.now() / 1_000)) });
