@@ -96,3 +96,11 @@ test("a stand-in has fixed bytes in any folder, and gives a certificate no cavea
   const pkg = await loadProgram({ program: "main.js", files: { "main.js": text, "rows.csv": "" } });
   assert.deepEqual(hashRules(pkg).runnableData, []);
 });
+
+test("a module that only some versions of Node have is absent on all of them, even if a package has its name", async (t) => {
+  const text = await bundle(t, {
+    "main.cjs": 'try { require("_stream_readable").from([]); } catch ({ message }) { console.log(message); }',
+    "node_modules/_stream_readable/index.js": "exports.from = () => {};",
+  });
+  assert.match(await run(text), /^Providers don't have Node's module _stream_readable/);
+});

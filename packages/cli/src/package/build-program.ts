@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { builtinModules } from "node:module";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
@@ -8,6 +7,7 @@ import { hasModule } from "@quorate/sandbox/internal";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { adaptEntry, resolveIsMain } from "./adapt-entry.ts";
 import { BUNDLE_OPTIONS, bundleExactly, ESBUILD_VERSION } from "./bundle-exactly.ts";
+import { BUILTINS } from "./node-builtins.ts";
 import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
 
 /** esbuild reports its own helpers as an external import, though it bundles them. */
@@ -55,7 +55,7 @@ function bundleAsReleased(source: string): { text: string; entry: string; isComp
       "--log-level=warning",
       ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
       ...Object.entries(define).map(([name, value]) => `--define:${name}=${value}`),
-      ...["node:*", ...builtinModules].map((name) => `--external:${name}`),
+      ...["node:*", ...BUILTINS].map((name) => `--external:${name}`),
     ]);
 
     const { inputs, outputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;

@@ -1,9 +1,10 @@
 import { existsSync, realpathSync } from "node:fs";
-import { createRequire, isBuiltin } from "node:module";
+import { createRequire } from "node:module";
 import { delimiter, dirname, join } from "node:path";
 import { hasModule } from "@quorate/sandbox/internal";
 import { createAbsentModule } from "./absent-modules.ts";
 import { IS_MAIN } from "./adapt-entry.ts";
+import { isBuiltin } from "./node-builtins.ts";
 
 /** The version decides a bundle's bytes. */
 export const ESBUILD_VERSION = "0.28.2";
@@ -55,7 +56,7 @@ export async function bundleExactly(entry: string, searchPath: string): Promise<
 function resolveNodeModules({ onResolve, onLoad }: { onResolve: Hook; onLoad: Hook }): void {
   onResolve({ filter: /^[\w:/]+$/ }, ({ path }) => {
     if (hasModule(path)) return { path, external: true };
-    if (!isBuiltin(path) && !path.startsWith("node:")) return undefined;
+    if (!isBuiltin(path)) return undefined;
     return { path: path.replace(/^node:/, ""), namespace: "absent" };
   });
   onLoad({ filter: /./, namespace: "absent" }, ({ path }) => ({ contents: createAbsentModule(path) }));

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { isBuiltin } from "node:module";
 import { dirname, join, parse, resolve } from "node:path";
 import { stripComments } from "@quorate/core/internal";
 import { expandData, parseNamedFile } from "@quorate/sdk/internal/node";
+import { isBuiltin } from "./node-builtins.ts";
 import type { PackageOptions } from "./package-options.ts";
 
 const COMMENT_LINE = /^[ \t]*(\/\/|\/?\*).*/gm;

@@ -2,7 +2,7 @@ export { JAVASCRIPT_LAUNCHER, PYTHON_LAUNCHER } from "../generated/launchers.ts"
 export { LAUNCHER_FILES, type TraceEvent } from "../internal/trace.ts";
 export { decodeName, encodeName, toStdinName } from "./file-names.ts";
 export { readProject, toText, writeProgram } from "./format.ts";
-export { isNodeModule } from "./node-modules.ts";
+export { isNodeModule, NODE_MODULES } from "./node-modules.ts";
 export type {
   Bindings,
   CodeFile,
