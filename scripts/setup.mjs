@@ -73,7 +73,7 @@ async function main() {
   if (major < 20 || (major === 20 && minor < 11)) {
     throw new SetupError(
       `Node ${process.versions.node} is too old to set this up: 20.11 or newer is needed.\n` +
-        "On Debian 12 or newer: apt-get install -y nodejs npm (or https://nodejs.org). Node 24 itself then comes with the install.",
+        "On Debian 12 or newer: apt-get install -y nodejs npm libatomic1 (or https://nodejs.org). Node 26 itself then comes with the install.",
     );
   }
   const [name, ...args] = process.argv.slice(2);

@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # Development dependencies count too, because the web app bundles its own.
       - run: npm audit --package-lock-only --workspaces --include-workspace-root --audit-level=high
 
@@ -37,5 +37,5 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: node scripts/raise-node.ts

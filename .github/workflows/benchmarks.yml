@@ -41,7 +41,7 @@ jobs:
     runs-on: ubuntu-24.04
     # As in the full tier: runs install the Debian packages that they need, and bubblewrap creates namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     timeout-minutes: 180
     steps:

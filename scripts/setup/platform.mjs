@@ -47,7 +47,7 @@ export function checkPlatform() {
   }
   if (isMusl()) {
     throw new SetupError(
-      "This Linux uses musl, as Alpine does, but the pinned Node needs glibc. Use Debian or Ubuntu, or a container such as node:24-slim.",
+      "This Linux uses musl, as Alpine does, but the pinned Node needs glibc. Use Debian or Ubuntu, or a container such as node:26-slim.",
     );
   }
   if (NODE_PACKAGES[getPlatform()] === undefined) {

@@ -95,7 +95,7 @@ function provideNode({ version, integrity }, need) {
     throw new LauncherError(
       "PLATFORM_UNSUPPORTED",
       `${problem} The Node that Quorate downloads needs glibc, but this Linux uses musl, as Alpine does. ` +
-        `${need === "sqlite" ? "Upgrade Node." : "Use Debian or Ubuntu, or a container such as node:24-slim."}`,
+        `${need === "sqlite" ? "Upgrade Node." : "Use Debian or Ubuntu, or a container such as node:26-slim."}`,
     );
   }
   const byHand = `Node ${version} from https://nodejs.org/dist/v${version}/`;

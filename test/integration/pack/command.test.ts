@@ -151,7 +151,7 @@ describe("the installed command line", () => {
     });
     searchPath = join(folder, "no tools");
     const { status, text } = quorate("provider", "start");
-    assert.match(text, /^PARTS_MISSING: This command needs Node 24\.\d+\.\d+, .*npm wasn't found/m);
+    assert.match(text, /^PARTS_MISSING: This command needs Node 26\.\d+\.\d+, .*npm wasn't found/m);
     assert.equal(status, 2);
   });
 
@@ -183,9 +183,9 @@ describe("the installed command line", () => {
     assert.deepEqual(parts(), []);
     const before = listFileSizes(installed);
     const { status, text } = quorate("provider", "status");
-    assert.match(text, /^Installing Node 24\.[\s\S]*^CONFIG_NO_PROVIDER/m);
+    assert.match(text, /^Installing Node 26\.[\s\S]*^CONFIG_NO_PROVIDER/m);
     assert.equal(status, 2);
-    assert.match(parts().join(), /^[^,]*\/node-24\.[^,]*$/);
+    assert.match(parts().join(), /^[^,]*\/node-26\.[^,]*$/);
     assert.deepEqual(listFileSizes(installed), before);
   });
 
@@ -202,9 +202,9 @@ describe("the installed command line", () => {
       node = oldest;
     });
     node = process.execPath;
-    changePin(t, { version: "24.0.0" });
+    changePin(t, { version: "26.0.0" });
 
-    assert.match(quorate("provider", "status").text, /^Checking that Node 24\..*\nCONFIG_NO_PROVIDER/);
+    assert.match(quorate("provider", "status").text, /^Checking that Node 26\..*\nCONFIG_NO_PROVIDER/);
     assert.match(quorate("provider", "status").text, /^CONFIG_NO_PROVIDER/);
   });
 

@@ -78,7 +78,7 @@ test("hashes a file once, however often it's shared", (t) => {
 
   assert.deepEqual(shareFile(bytes), shareFile(bytes));
 
-  const hashed = update.mock.calls.reduce((sum, { arguments: [data] }) => sum + data.length, 0);
+  const hashed = update.mock.calls.reduce((sum, { arguments: [data] }) => sum + Buffer.byteLength(data), 0);
   assert.equal(Math.round(hashed / bytes.length), 1);
 });
 

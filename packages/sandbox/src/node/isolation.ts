@@ -11,8 +11,8 @@ import { findVerifiedNode, getNodePin, isOwnBinaryCurrent } from "./pinned-node.
  * - `bubblewrap`: namespaces of its own for users, processes, network, mounts and the rest; an empty file system with
  *   read-only views of Node and the engine. The kernel allows no network and no other file.
  * - `process`: a process with the resource limits, Node's permission model (no file but the engine's, no child process,
- *   no worker, no addon) and, where `prlimit` is installed, no right to open a further descriptor once the engine is
- *   loaded: no socket, file or pipe. Without `prlimit` the network is kept away by the engine alone.
+ *   no worker, no addon, no network) and, where `prlimit` is installed, no right to open a further descriptor once the
+ *   engine is loaded: no socket, file or pipe.
  */
 export type Isolation = "bubblewrap" | "process";
 

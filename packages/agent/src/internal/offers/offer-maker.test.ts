@@ -157,7 +157,7 @@ describe("a request gets no offer", () => {
   });
 
   it("if no worker can run it", async () => {
-    assert.equal(await setUp({ workers: { slots: () => 0, answer: assert.fail } }).ask(), "WORKERS_BUSY");
+    assert.equal(await setUp({ workers: { slots: () => 0, answer: () => assert.fail() } }).ask(), "WORKERS_BUSY");
   });
 });
 
@@ -301,7 +301,7 @@ it("names the room that a default job lacks, going by the last stranger's reques
     }
     return maker.findShortage();
   };
-  const withSlots = (slots: number) => ({ workers: { slots: () => slots, answer: assert.fail } });
+  const withSlots = (slots: number) => ({ workers: { slots: () => slots, answer: () => assert.fail() } });
 
   assert.deepEqual(
     [findShortage(0, withSlots(0)), findShortage(1, withSlots(0)), findShortage(1, withSlots(1))],

@@ -9,7 +9,7 @@ import type { PerformPorts } from "../performing/perform-ports.ts";
 import { awaitRoom } from "./accepting.ts";
 
 const OWN = 1;
-const NO_WORKERS = { slots: () => 0, answer: assert.fail };
+const NO_WORKERS = { slots: () => 0, answer: () => assert.fail() };
 
 /** A job that was opened 24 seconds ago, with a commit window of 400 seconds. */
 const open = (changes: Partial<PerformPorts> = {}): Promise<TestPerformer> =>

@@ -103,7 +103,7 @@ test("a running sum gets its canonical NaN after the loop", () => {
   const sum = "(local.set $a (f64x2.add (local.get $a) (local.get $given)))";
   const code = Buffer.from(meter(sum, "(local.get $a)", { inLocals: true }));
 
-  assert.ok(code.indexOf("fd0c000000000000f87f", 0, "hex") > code.lastIndexOf("0d00", undefined, "hex"));
+  assert.ok(code.indexOf("fd0c000000000000f87f", 0, "hex") > code.lastIndexOf("0d00", "hex"));
 });
 
 test("in a sum of products, only the sum gets a canonical NaN, and only if its bits can be seen", () => {
