@@ -9,7 +9,6 @@ import { afterEach, beforeEach, describe, it } from "node:test";
 import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attacks.ts";
 import { compareInvariants, compareProperties } from "./check-claims.ts";
 import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
-import { dropGuarded, findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, findUnknownCodes, renderPage } from "./check-errors.ts";
 import { findUnshown } from "./check-exports.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
@@ -361,58 +360,6 @@ describe("licenses", () => {
 });
 
 describe("TypeScript checks", () => {
-  it("find APIs that are too new for `engines`, regardless of the running Node", () => {
-    type Line = (typeof LINES)[string];
-    const [oldest, newer] = Object.values(LINES) as [Line, Line];
-    const file = put(
-      "new.mts",
-      `import { DatabaseSync } from "node:sqlite";
-      export const ended: AbortSignal = AbortSignal.any([AbortSignal.timeout(1)]);
-      export const pending: PromiseWithResolvers<void> = Promise.withResolvers();
-      export const db: DatabaseSync = new DatabaseSync(":memory:", { timeout: 1 });`,
-    );
-    const found = findTooNew(oldest, [file], repository).join();
-    for (const name of ["DatabaseSync", "withResolvers"]) assert.match(found, new RegExp(`'${name}'`));
-    assert.doesNotMatch(found, /AbortSignal/);
-    assert.deepEqual(findTooNew(newer, [file], repository), []);
-  });
-
-  it("hold a command's code to the oldest Node, unless `requirePart` guards it", () => {
-    const names = ["draw", "relay", "early", "late", "sometimes", "hooked", "portable", "unused"];
-    const getCall = (name: string) => (name === "relay" ? 'new DatabaseSync("")' : "Promise.withResolvers()");
-    const lines = names.map((name) => `export const ${name} = (): unknown => ${getCall(name)};`);
-    const loaded = "export const loaded: unknown = Promise.withResolvers();";
-    put("server.mts", [...lines, loaded, 'import { DatabaseSync } from "node:sqlite";'].join("\n"));
-    put("index.mts", 'export * from "./server.mts"; export { relay as startRelay } from "./server.mts";');
-    const file = put(
-      "command.mts",
-      `import { draw, early, hooked, late, portable, sometimes } from "./index.mts";
-      declare function requirePart(part: string): void;
-      const loadServer = () => import("./index.mts");
-      export function addCommands(group: any): void {
-        group.command("run").action(draw);
-        group.command("deploy").action(async () => (await loadServer()).startRelay());
-        group.command("serve").action(() => { early(); requirePart("node"); late(); });
-        group.command("check").action((again: boolean) => { if (again) requirePart("node"); sometimes(); });
-        group.command("start <port>").action(hooked);
-        group.command("list").action(portable);
-      }`,
-    );
-
-    const errors = findTooNew(Object.values(LINES)[0] ?? assert.fail(), [file], repository);
-    const entries = [{ file, isGuarded: (command: string) => command === "start" }];
-    const scope = { includes: () => false, excluded: [] };
-    const found = dropGuarded(errors, entries, scope, () => true);
-    assert.deepEqual(
-      new Set(found.map((finding) => /(?:→|module's) ([\w ]+)\.$/.exec(finding)?.[1])),
-      new Set(["draw", "relay", "early", "sometimes", "portable", "top level"]),
-    );
-    assert.deepEqual(
-      dropGuarded(errors, entries, scope, () => false),
-      errors,
-    );
-  });
-
   it("report exports without a doc comment", () => {
     const file = put(
       "entry.ts",

@@ -1,5 +1,5 @@
 // npm runs this in its own clone of the repository when somebody installs from git, and packs what it leaves there.
-// Plain JavaScript for Node 20, which runs no TypeScript: the build is bundled first.
+// Plain JavaScript, because `npm install` in a checkout runs it too, maybe on an older Node.
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
@@ -20,6 +20,11 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 if (!/^git-clone/.test(basename(root)) || basename(dirname(dirname(root))) !== "_cacache") {
   console.error("Nothing is built in a checkout. To make the files that users install, run: npm run build");
   process.exit(0);
+}
+
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`Quorate needs Node 26 or newer, and this is ${process.versions.node}. Get it at https://nodejs.org`);
+  process.exit(1);
 }
 
 // With --global, npm 10 and 11 come here twice. The first time they have linked the clone in place of the package's folder. They would
@@ -60,19 +65,14 @@ function installBuildTools() {
     writeFileSync(file, JSON.stringify(folder === "packages/web" ? { ...manifest, devDependencies } : manifest));
   }
   const scope = ["--workspaces", "--include-workspace-root", "--include=dev", "--include=optional", "--omit=peer"];
-  // The servers' packages want a newer Node than 20, but they are only bundled here.
-  const manners = ["--no-save", "--ignore-scripts", "--prefer-offline", "--no-engine-strict", "--loglevel=error"];
+  const manners = ["--no-save", "--ignore-scripts", "--prefer-offline", "--loglevel=error"];
   node(String(process.env.npm_execpath), "install", ...scope, ...manners);
   for (const [file, text] of originals) writeFileSync(file, text);
 }
 
 installBuildTools();
 const built = join(root, ".built");
-const bundled = "scripts/lib/build-clone.mjs";
-const external = ["rolldown", "rolldown/utils", "vite"].flatMap((name) => ["--external", name]);
-const options = ["--platform", "node", "--no-codeSplitting", "--logLevel", "silent", "--file", bundled];
-node("node_modules/rolldown/bin/cli.mjs", "scripts/lib/build-clone.ts", ...external, ...options);
-node(bundled, built);
+node("scripts/lib/build-clone.ts", built);
 for (const name of readdirSync(root))
   if (name !== basename(built) && name !== ".git") rmSync(join(root, name), { recursive: true });
 for (const name of readdirSync(built)) renameSync(join(built, name), join(root, name));

@@ -48,8 +48,7 @@ function checkVersion(version: string): readonly string[] {
 
 /** The files that name the pins, by path. */
 export function renderPins(pins: Pins): Readonly<Record<string, string>> {
-  // Only the launcher downloads Node for Windows.
-  const installed = Object.values(pins).filter(({ name }) => Object.values(NODE_PACKAGES).includes(name));
+  const installed = Object.values(pins);
   const optionalDependencies = Object.fromEntries(installed.map(({ name, version }) => [name, version]));
 
   const lockfile = readLockfile();

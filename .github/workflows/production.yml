@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The run installs Debian's packages, and bubblewrap needs to create namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     timeout-minutes: 150
     steps:

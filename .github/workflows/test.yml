@@ -20,7 +20,7 @@ jobs:
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
         # The oldest supported version, and the current one.
-        node: ["20.19.0", "26"]
+        node: ["26.0.0", "26"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -44,6 +44,20 @@ jobs:
           echo 'export default () => 40 + 2;' >sum.js
           quorate job preview sum.js | grep -x 42
 
+  setup:
+    name: npm test in a clone with Node 20
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "20.19.0"
+          cache: npm
+      - run: npm test
+
   images:
     name: Docker images
     runs-on: ubuntu-24.04
@@ -54,7 +68,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "20"
+          node-version: "26"
           cache: npm
       - run: npm run build -- quorate --deb
       - name: Build the Debian image
@@ -82,7 +96,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The tier installs Debian's packages, and bubblewrap needs to create namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     timeout-minutes: 90
     steps:

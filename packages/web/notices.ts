@@ -1,8 +1,6 @@
 // Vite lists the npm packages that it bundles. It can't see what the interpreters and the JavaScript engine contain.
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-// Installing from git runs this on Node 20, which has no glob of its own.
-import { globSync } from "tinyglobby";
 import type { Plugin } from "vite";
 
 /** The app's *Licenses* page. */

@@ -1,9 +1,7 @@
 // The GPL lets every visitor have the app's source. Each build carries its own, so a changed app offers its changes.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync, statSync } from "node:fs";
+import { join, sep } from "node:path";
 import { zipSync } from "fflate";
-// Installing from git runs this on Node 20, which has no glob of its own.
-import { globSync } from "tinyglobby";
 import type { Plugin } from "vite";
 
 const root = join(import.meta.dirname, "../..");
@@ -31,12 +29,14 @@ const LEFT_OUT = [
   // What the scripts generate, also while installing from git.
   "packages/{programs,sandbox}/src/generated",
   "packages/abi/src/*artifacts.ts",
-  "scripts/lib/build-clone.mjs",
 ];
 
 /** The archive's files, relative to the repository's root. */
 export function listSources(): readonly string[] {
-  return globSync(SOURCES, { cwd: root, ignore: LEFT_OUT }).sort();
+  return globSync(SOURCES, { cwd: root, exclude: LEFT_OUT })
+    .filter((path) => statSync(join(root, path)).isFile())
+    .map((path) => path.replaceAll(sep, "/"))
+    .sort();
 }
 
 /** Adds `source.zip` to the built site. */

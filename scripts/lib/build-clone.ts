@@ -1,4 +1,4 @@
-// Builds the package `quorate` in the folder given as the argument. scripts/prepare.mjs runs this, on Node 20 or newer.
+// Builds the package `quorate` in the folder given as the argument. scripts/prepare.mjs runs this.
 import { join } from "node:path";
 import { build } from "vite";
 import { buildCommand } from "./command.ts";

@@ -47,7 +47,7 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
     platform: "node",
     // Packages without `exports` have their ES modules here.
     resolve: { mainFields: ["module", "main"] },
-    transform: { target: "node20.19" },
+    transform: { target: "node26" },
     logLevel: "silent",
     plugins: [...plugins, ownFiles],
   });

@@ -30,16 +30,6 @@ const SANDBOX_CHILDREN = {
 /** What the launcher checks a newer Node against. */
 const RECORDED_RESULTS = ["answers.json", "answers-packages.br"];
 
-/** Node 20 has no SQLite. Commands that need it run on another Node, but the rest must still load. */
-const sqlite: Plugin = {
-  name: "sqlite where there is one",
-  resolveId: { filter: { id: /^node:sqlite$/ }, handler: () => "\0sqlite" },
-  load: {
-    filter: { id: /^\0sqlite$/ },
-    handler: () => 'export const { DatabaseSync = class {}, backup } = process.getBuiltinModule("node:sqlite") ?? {};',
-  },
-};
-
 /** The libraries bring this file too, so the command line reads their copy. */
 const SECP256K1 = "secp256k1.wasm";
 const sharedSecp256k1: Plugin = {
@@ -79,7 +69,7 @@ export async function buildCommand(target: string): Promise<void> {
     const url = `new URL(${JSON.stringify(`../../${name}/dist/${inside}.js`)}, import.meta.url).href`;
     return pointAtScripts(useSiteFiles(text, name)).replaceAll("import.meta.url", url);
   };
-  const shared = { external: EXTERNAL, place, plugins: [sqlite] };
+  const shared = { external: EXTERNAL, place };
   const [sandbox, prover] = [dist("sandbox"), join(dist("proofs"), "prover")];
   /** A process that may only read its own folder, and starts its threads from there. */
   const bundleStandalone = (child: string, folder: string) =>
@@ -88,11 +78,11 @@ export async function buildCommand(target: string): Promise<void> {
       entries: { [basename(child, ".ts")]: child },
       folder,
       whole: true,
-      plugins: [sqlite, threads],
+      plugins: [threads],
     });
   const require = createRequire(join(root, "packages", "proofs", "package.json"));
   const modules = [
-    ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli"), plugins: [sqlite, sharedSecp256k1] })),
+    ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli"), plugins: [sharedSecp256k1] })),
     // Split into chunks, so that a process loads only one engine.
     ...(await bundle({ ...shared, entries: SANDBOX_CHILDREN, folder: sandbox })),
     ...(await bundleStandalone("packages/sandbox/src/testing/check-node.ts", sandbox)),

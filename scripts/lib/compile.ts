@@ -1,6 +1,4 @@
-// Runs TypeScript 7 on package files with a custom configuration.
-import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+// How to run TypeScript 7.
 import { join } from "node:path";
 import { root } from "./workspace.ts";
 
@@ -12,14 +10,3 @@ export const TSC: readonly string[] = [
   "false",
   "-p",
 ];
-
-/** Compiles with a configuration that extends the repository's and is kept in a subfolder. Returns the errors. */
-export function compile(folder: string, config: object): readonly string[] {
-  writeFileSync(
-    join(folder, "tsconfig.json"),
-    JSON.stringify({ extends: join(root, "tsconfig.base.json"), ...config }),
-  );
-  const { stdout, stderr, status } = spawnSync(process.execPath, [...TSC, folder], { encoding: "utf8" });
-  const errors = stdout.split("\n").filter((line) => line.includes("error TS"));
-  return status !== 0 && errors.length === 0 ? [`the compiler failed: ${stdout}${stderr}`] : errors;
-}

@@ -1,5 +1,5 @@
-// Turns a package's TypeScript into what users install: JavaScript and declarations, file by file. It runs on Node 20
-// too, when npm installs from git, and needs no type checker because every export has an explicit type.
+// Turns a package's TypeScript into what users install: JavaScript and declarations, file by file. It needs no type
+// checker, because every export has an explicit type.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
 import { build } from "rolldown";
@@ -43,10 +43,10 @@ export function compilePackage(folder: string): ReadonlyMap<string, string> {
       tsconfig: false,
       sourceType: "module",
       typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: "rewrite", declaration: {} },
-      target: "node20.19",
+      target: "node26",
     });
     if (errors.length > 0) throw new Error(`${path} can't be compiled:\n${errors.join("\n")}`);
-    if (Object.keys(helpersUsed).length > 0) throw new Error(`${path} uses syntax that Node 20 lacks`);
+    if (Object.keys(helpersUsed).length > 0) throw new Error(`${path} uses syntax that Node 26 lacks`);
     const script = rewriteReferences(code);
     const left = /(?:from|import\(?|new URL\()\s*["'](\.[^"']*\.m?ts)["']/.exec(script)?.[1];
     if (left !== undefined) throw new Error(`${path} still refers to ${left}, which is not packed`);

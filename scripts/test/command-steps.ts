@@ -71,7 +71,6 @@ export const CHECK_STEPS: readonly Step[] = [
       script("imports point one way", "scripts/check-imports.ts", ["packages/"]),
       script("every TypeScript file is in its nearest tsconfig.json", "scripts/check-tsconfigs.ts"),
       tool("every file and export is used", "knip --no-progress --no-config-hints"),
-      script("packages run on every Node of their engines", "scripts/check-engines.ts", ["packages/"]),
       script("nothing fetches Quorate from a registry", "scripts/check-installs.ts"),
       script("licenses are those allowed", "scripts/check-licenses.ts"),
       script("figures in the documentation are those on record", "scripts/check-figures.ts"),

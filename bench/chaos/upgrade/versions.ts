@@ -40,7 +40,7 @@ export async function installVersion(version: "released" | "today", project: str
   writeFileSync(script, stripTypeScriptTypes(readFileSync(REQUESTER, "utf8")));
   return {
     command: join(project, "node_modules/.bin/quorate"),
-    requester: [getOldestNode(root), script, "quorate/sdk"],
+    requester: [getOldestNode(), script, "quorate/sdk"],
   };
 }
 

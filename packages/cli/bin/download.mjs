@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
 
 export function getPartsFolder() {
   const folder = join(getCacheFolder(), "quorate", "parts");
@@ -12,21 +12,16 @@ export function getPartsFolder() {
 }
 
 function getCacheFolder() {
-  const { XDG_CACHE_HOME = "", LOCALAPPDATA } = process.env;
+  const { XDG_CACHE_HOME = "" } = process.env;
   if (isAbsolute(XDG_CACHE_HOME)) return XDG_CACHE_HOME;
-  if (process.platform === "win32") return LOCALAPPDATA || join(homedir(), "AppData", "Local");
   return join(homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache");
 }
 
-/** On Windows `npm` is a batch file, which needs a shell, so this runs npm's script with Node instead. */
-export function findNpm() {
-  const { npm_execpath: caller = "", PATH = "" } = process.env;
-  const folders = process.platform === "win32" ? [...PATH.split(delimiter), dirname(process.execPath)] : [];
-  const script = [
-    ...(basename(caller) === "npm-cli.js" ? [caller] : []),
-    ...folders.filter(isAbsolute).map((folder) => join(folder, "node_modules", "npm", "bin", "npm-cli.js")),
-  ].find((path) => existsSync(path));
-  return script === undefined ? { file: "npm", args: [] } : { file: process.execPath, args: [script] };
+/** The npm that started this process, or else the one on the PATH. */
+function findNpm() {
+  const { npm_execpath: script = "" } = process.env;
+  const isNpm = basename(script) === "npm-cli.js" && existsSync(script);
+  return isNpm ? { file: process.execPath, args: [script] } : { file: "npm", args: [] };
 }
 
 /** @param {string} folder @param {string} nodeVersion */

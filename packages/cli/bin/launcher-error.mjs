@@ -3,9 +3,10 @@ export class LauncherError extends Error {
   /**
    * @param {string} code
    * @param {string} message
+   * @param {ErrorOptions} [options]
    */
-  constructor(code, message) {
-    super(message);
+  constructor(code, message, options) {
+    super(message, options);
     this.code = code;
   }
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Starts the CLI. If a command needs another Node version or the local market, this downloads it and restarts the
-// command. Plain JavaScript, so that it runs on Node 20.
+// command. Plain JavaScript that Node 20 can run, because a checkout or an installed service may start it there.
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { LauncherError } from "./launcher-error.mjs";
@@ -9,19 +9,29 @@ const bundle = new URL("../dist/main.js", import.meta.url);
 const source = new URL("../src/main.ts", import.meta.url);
 /** In a checkout, npm links a development entry here, which starts faster than the sources. */
 const developmentEntry = new URL("../../../node_modules/.bin/quorate-dev", import.meta.url);
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+const isNodeSupported = Number.parseInt(process.versions.node, 10) >= 26;
 
-/** Node 22 warns that SQLite is experimental when it first loads it, even for commands that open no database. */
-function loadSqliteQuietly() {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  process.getBuiltinModule("node:sqlite");
-  process.emitWarning = emitWarning;
+/** Whether this is the command line of a systemd unit: `--home FOLDER [--network NAME] SERVER start`. */
+function isServiceStart() {
+  const words = process.argv.slice(2);
+  const [server = "", command] = words.slice(words[2] === "--network" ? 4 : 2);
+  return words[0] === "--home" && /^(provider|data-provider|domain|relay|worker)$/.test(server) && command === "start";
+}
+
+/** A unit names the Node that it was installed with, and still does after an upgrade. */
+async function runOnOldNode() {
+  if (!isServiceStart()) {
+    throw new LauncherError(
+      "NODE_TOO_OLD",
+      `Quorate needs Node 26 or newer, and this is ${process.versions.node}. Get it at https://nodejs.org`,
+    );
+  }
+  const [{ provideServiceNode }, { restart }] = await Promise.all([import("./parts.mjs"), import("./restart.mjs")]);
+  await restart({ node: provideServiceNode() });
 }
 
 async function runCheckout() {
-  const runsTypeScript = major >= 24 || (major === 22 && minor >= 18);
-  if (runsTypeScript) {
+  if (isNodeSupported) {
     await import((existsSync(developmentEntry) ? developmentEntry : source).href);
     return;
   }
@@ -36,6 +46,8 @@ async function runInstallation() {
       "npm didn't build quorate, since it may run no scripts here. Install it with --ignore-scripts=false.",
     );
   }
+  if (!isNodeSupported) return runOnOldNode();
+
   const { missing } = await import(bundle.href);
   if (missing === undefined) return;
   const [{ provideParts }, { restart }] = await Promise.all([import("./parts.mjs"), import("./restart.mjs")]);
@@ -44,7 +56,6 @@ async function runInstallation() {
 
 // Caching compiled code halves the startup time.
 module.enableCompileCache?.();
-if (major === 22 || major === 23) loadSqliteQuietly();
 try {
   await (existsSync(source) ? runCheckout() : runInstallation());
 } catch (error) {

@@ -3,10 +3,10 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 /**
- * An optional component that a command may need: a Node with SQLite, a Node that gives the providers' results, or
- * that Node and the local market. The launcher in `bin/` provides it.
+ * An optional component that a command may need: a Node that gives the providers' results, or that Node and the local
+ * market. The launcher in `bin/` provides it.
  */
-export type Part = "sqlite" | "node" | "market";
+export type Part = "node" | "market";
 
 /** Stops a command before it starts, so that the launcher can install a part. */
 export class PartMissing extends Error {
@@ -39,12 +39,10 @@ export async function providePinnedNode(): Promise<string> {
 }
 
 /** Whether this process can use a part without a restart. A checkout has every part. */
-export function hasPart(part: Part): boolean {
+function hasPart(part: Part): boolean {
   const manifest = fileURLToPath(new URL("./package.json", import.meta.url));
   if (!existsSync(manifest)) return true;
 
-  // Node has SQLite from 22.13 on, but its backups only from 22.16.
-  if (part === "sqlite") return "backup" in (process.getBuiltinModule("node:sqlite") ?? {});
   // The launcher sends Windows users to WSL 2.
   if (process.platform === "win32") return false;
 

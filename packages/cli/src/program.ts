@@ -58,7 +58,6 @@ const groups: Readonly<Record<string, Group>> = {
   "data-provider": [
     "answer zero-knowledge queries about records you hold",
     async () => (await import("./commands/data-provider.ts")).dataProviderCommand,
-    "sqlite",
   ],
   account: ["manage your keys and funds", async () => (await import("./commands/account.ts")).accountCommand],
   trust: ["choose which providers may read your data", async () => (await import("./commands/trust.ts")).trustCommand],
@@ -67,7 +66,6 @@ const groups: Readonly<Record<string, Group>> = {
   serve: [
     "run a server for your market: relay, web app and keys",
     async () => (await import("./commands/launch.ts")).serveCommand,
-    "sqlite",
   ],
   compose: [
     "write a Docker Compose file for your servers",
@@ -81,11 +79,7 @@ const groups: Readonly<Record<string, Group>> = {
     "make the keys for zero-knowledge queries with others",
     async () => (await import("./commands/ceremony.ts")).ceremonyCommand,
   ],
-  relay: [
-    "pass messages between users and providers",
-    async () => (await import("./commands/relay.ts")).relayCommand,
-    "sqlite",
-  ],
+  relay: ["pass messages between users and providers", async () => (await import("./commands/relay.ts")).relayCommand],
   worker: [
     "add machines that compute for you",
     async () => (await import("./commands/worker.ts")).workerCommand,
@@ -94,7 +88,6 @@ const groups: Readonly<Record<string, Group>> = {
   migrate: [
     "move your servers' data to PostgreSQL or back",
     async () => (await import("./commands/migrate.ts")).migrateCommand,
-    "sqlite",
   ],
   create: ["start a project from a template", async () => (await import("./commands/create.ts")).createCommand],
   devnet: [
@@ -105,16 +98,12 @@ const groups: Readonly<Record<string, Group>> = {
 };
 
 /** Commands that don't need their group's part, so they run on any supported Node. */
-const portableCommands: ReadonlySet<string> = new Set(
-  ["provider list", "provider install", "data-provider install", "relay install", "worker install"].map(
-    (name) => `quorate ${name}`,
-  ),
-);
+const portableCommands: ReadonlySet<string> = new Set(["provider list", "provider install", "worker install"]);
 
 /** The part that a command gets before its action runs. The action may require one too. */
 export function getRequiredPart(group: string, command: string): Part | undefined {
   const [, , needs] = groups[group] ?? [];
-  return portableCommands.has(`quorate ${group} ${command}`) ? undefined : needs;
+  return portableCommands.has(`${group} ${command}`) ? undefined : needs;
 }
 
 /**

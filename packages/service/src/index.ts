@@ -4,7 +4,7 @@ export { inTransaction } from "@quorate/chain/internal/sqlite";
 export { type FileLock, lineOfMember, lockFile, readWrittenJson } from "@quorate/core/internal/node";
 export { fileSendingStore } from "@quorate/core/node";
 export { convertGasCost } from "./coin-rate.ts";
-export { backupState, hasDatabase, restoreState } from "./database/backup.ts";
+export { backupState, restoreState } from "./database/backup.ts";
 export { checkpointWal } from "./database/checkpoint-wal.ts";
 export { decodeState, encodeState } from "./database/codec.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";

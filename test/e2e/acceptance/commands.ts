@@ -21,13 +21,16 @@ const TUTORIAL_EXTRAS = [
   "subject recover",
 ];
 
-/** The commands that need no other Node, except those that install an operator's service. */
+const SERVER_GROUPS = ["data-provider", "migrate", "relay", "serve"];
+
+/** The commands that need no other Node, except those that run a server or install its service. */
 function listRequesterCommands(command: Command, path: readonly string[] = []): readonly string[] {
   if (command.commands.length > 0)
     return command.commands.flatMap((child) => listRequesterCommands(child, [...path, child.name()]));
 
   const [group = "", name = ""] = path;
-  return getRequiredPart(group, name) === undefined && name !== "install" ? [path.join(" ")] : [];
+  const isOperators = SERVER_GROUPS.includes(group) || name === "install";
+  return getRequiredPart(group, name) === undefined && !isOperators ? [path.join(" ")] : [];
 }
 
 function getSuite(command: string): Suite {

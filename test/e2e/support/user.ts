@@ -144,7 +144,7 @@ async function downloadProvidersNode(user: User, cache: string): Promise<void> {
 /** Lays out the oldest Node and its npm as Node's own archive does. Links would resolve into the checkout. */
 function installNode(prefix: string): void {
   const npm = join(prefix, "lib", "node_modules", "npm");
-  cpSync(getOldestNode(root), join(prefix, "bin", "node"));
+  cpSync(getOldestNode(), join(prefix, "bin", "node"));
   cpSync(getNpm(10), npm, { recursive: true, verbatimSymlinks: true });
   for (const name of ["npm", "npx"]) symlinkSync(join(npm, "bin", `${name}-cli.js`), join(prefix, "bin", name));
 }

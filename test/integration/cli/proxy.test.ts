@@ -14,7 +14,6 @@ import { testAddress } from "@quorate/testkit";
 import { bundle } from "../../../scripts/lib/bundle.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { lazy } from "../../support/fixtures.ts";
-import { getOldestNode } from "../pack/install.ts";
 
 const HOST = "rpc.company.invalid";
 const folder = mkdtempSync(join(tmpdir(), "quorate-proxy-"));
@@ -90,18 +89,13 @@ test("a command reaches an RPC endpoint through the proxy", async () => {
   });
 });
 
-for (const [name, getNode] of [
-  ["this Node", () => process.execPath],
-  ["the oldest supported Node", () => getOldestNode(root)],
-] as const) {
-  test(`on ${name}, HTTPS is tunneled, HTTP is forwarded, and loopback stays direct`, async () => {
-    const urls = [`https://${HOST}/a`, `http://${HOST}/b`, `http://127.0.0.1:${plainPort}/c`];
-    const variables = { https_proxy: proxyUrl, HTTP_PROXY: proxyUrl.replace("http://", "") };
-    const { stdout, stderr } = await runNode(getNode(), [await getFetcher(), ...urls], variables);
-    assert.deepEqual([stdout, stderr], ["0x7a69\n".repeat(3), ""]);
-    assert.deepEqual(passed, [`CONNECT ${HOST}:443`, `GET http://${HOST}/b`]);
-  });
-}
+test("HTTPS is tunneled, HTTP is forwarded, and loopback stays direct", async () => {
+  const urls = [`https://${HOST}/a`, `http://${HOST}/b`, `http://127.0.0.1:${plainPort}/c`];
+  const variables = { https_proxy: proxyUrl, HTTP_PROXY: proxyUrl.replace("http://", "") };
+  const { stdout, stderr } = await runNode(process.execPath, [await getFetcher(), ...urls], variables);
+  assert.deepEqual([stdout, stderr], ["0x7a69\n".repeat(3), ""]);
+  assert.deepEqual(passed, [`CONNECT ${HOST}:443`, `GET http://${HOST}/b`]);
+});
 
 test("says why a proxy doesn't work, without its password, and loopback still works", async () => {
   const urls = [`https://${HOST}`, `http://127.0.0.1:${plainPort}`];

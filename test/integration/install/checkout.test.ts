@@ -12,7 +12,10 @@ import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
 import { listNeeded, type Scope } from "../../../scripts/setup/installed.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
-import { getOldestNode, installTool, NPM_VERSIONS, run } from "../pack/install.ts";
+import { getNode, installTool, NPM_VERSIONS, run } from "../pack/install.ts";
+
+/** Setup installs the pinned Node, so a clone needs no newer one than this. */
+const SETUP_NODE = "20.19.0";
 
 function createFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-checkout-"));
@@ -45,7 +48,7 @@ async function npmCi(
   const npm = installNpm(version);
   const node = [`--import=data:text/javascript,${encodeURIComponent(preload)}`];
   const { HOME, PATH, NODE_OPTIONS } = env;
-  const child = spawn(getOldestNode(root), [...node, npm, ...args.slice(args.indexOf("ci")), "--offline", ...flags], {
+  const child = spawn(getNode(SETUP_NODE), [...node, npm, ...args.slice(args.indexOf("ci")), "--offline", ...flags], {
     cwd,
     env: { HOME, PATH, NODE_OPTIONS },
   });
@@ -120,7 +123,7 @@ for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
 
 it("npx hardhat reaches setup after a plain npm install, which keeps the locked versions", (t) => {
   const folder = createClone(t);
-  const node = getOldestNode(root);
+  const node = getNode(SETUP_NODE);
   const npm = (...args: string[]): string =>
     run(node, [installNpm(NPM_VERSIONS[10]), ...args], folder, [dirname(node)]);
   const listVersions = (at: string): readonly string[] => {

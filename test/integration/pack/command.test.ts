@@ -9,7 +9,7 @@ import { after, before, beforeEach, describe, it, type TestContext } from "node:
 import { testAddress } from "@quorate/testkit";
 import { digestOf } from "../../../scripts/lib/files.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
-import { getOldestNode, run } from "./install.ts";
+import { getNode, getOldestNode, run } from "./install.ts";
 import { copyInstallation } from "./installation.ts";
 import { copyGitInstallation, packOnce } from "./packed.ts";
 
@@ -57,7 +57,7 @@ function changePin(t: TestContext, changes: Readonly<Record<string, string>>): v
 
 describe("the installed command line", () => {
   before(async () => {
-    node = getOldestNode(root);
+    node = getOldestNode();
     cache = run("npm", ["config", "get", "cache"], folder).trim();
     await copyInstallation((await packOnce()).quorate ?? "", global);
   });
@@ -206,6 +206,20 @@ describe("the installed command line", () => {
 
     assert.match(quorate("provider", "status").text, /^Checking that Node 26\..*\nCONFIG_NO_PROVIDER/);
     assert.match(quorate("provider", "status").text, /^CONFIG_NO_PROVIDER/);
+  });
+
+  it("refuses an older Node in one line, but starts a service whose unit names one", (t) => {
+    const oldest = node;
+    t.after(() => {
+      node = oldest;
+    });
+    const unit = ["--home", join(home, "state"), "provider", "start"];
+    for (const version of ["20.19.0", "24.24.0"]) {
+      node = getNode(version);
+      const text = `NODE_TOO_OLD: Quorate needs Node 26 or newer, and this is ${version}. Get it at https://nodejs.org\n`;
+      assert.deepEqual(quorate("job", "list"), { status: 2, text });
+      assert.match(quorate(...unit).text, /^CONFIG_NO_NETWORK/m);
+    }
   });
 
   it("is identical when installed from git", async () => {

@@ -70,19 +70,20 @@ export function getNpm(major: keyof typeof NPM_VERSIONS): string {
   return installTool("npm", NPM_VERSIONS[major]);
 }
 
-/**
- * Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one.
- */
+/** Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. */
 export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly string[], cwd: string): void {
-  const node = major === 12 ? process.execPath : getOldestNode(root);
+  const node = getOldestNode();
   const npm = join(getNpm(major), "bin", "npm-cli.js");
   run(node, [npm, "install", "--prefer-offline", "--no-audit", "--no-fund", ...args], cwd, [dirname(node)]);
 }
 
-/** Installs the oldest Node in a package's `engines` from npm, and returns the binary's path. */
-export function getOldestNode(folder: string): string {
-  const version = minVersion(readManifest(folder).engines?.node ?? "")?.version;
-  assert.ok(version !== undefined, folder);
+/** Installs the oldest Node that `engines` allows, and returns the binary's path. */
+export function getOldestNode(): string {
+  return getNode(minVersion(readManifest(root).engines?.node ?? "")?.version ?? assert.fail("no engines"));
+}
+
+/** Installs a release of Node from npm, and returns the binary's path. */
+export function getNode(version: string): string {
   const platform = `${process.platform}-${process.arch}`;
   return join(
     installTool(platform === "darwin-arm64" ? `node-bin-${platform}` : `node-${platform}`, version),

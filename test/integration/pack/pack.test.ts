@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
 import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
@@ -66,15 +66,18 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
   install(project);
 }
 
-/** The oldest Node that a package runs on by its `engines`. */
-const oldestNode = (name: string): string => getOldestNode(join(root, "packages", name));
-
 /** The separate packages that the manual installs for a library. */
 function listInstalled(library: string): readonly string[] {
   const page = readFileSync(join(root, "docs/start/install.md"), "utf8");
   const [, names] = new RegExp(`dist/quorate-\\{(.*?)\\}.* # ${library}$`, "m").exec(page) ?? [];
   return names?.split(",") ?? assert.fail(`the manual doesn't install ${library}`);
 }
+
+test("every package and template requires the same Node", () => {
+  const folders = globSync("{packages,examples}/*/package.json", { cwd: root }).map(dirname);
+  const ranges = folders.flatMap((folder) => readManifest(join(root, folder)).engines?.node ?? []);
+  assert.deepEqual(new Set(ranges), new Set([readManifest(root).engines?.node]));
+});
 
 test("the manual lists every required package", () => {
   for (const library of ["sdk", "receipt-check", "agent", "domain", "relay"]) {
@@ -94,7 +97,7 @@ test("the guide's example runs with the packages that the SDK needs, and the old
   const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
   t.after(() => rmSync(project, { recursive: true, force: true }));
   installPacked(project, Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
-  await runExamples(t, ["confirm.mjs"], { folder: project, node: oldestNode("sdk"), isScoped: true });
+  await runExamples(t, ["confirm.mjs"], { folder: project, node: getOldestNode(), isScoped: true });
 });
 
 describe("packed packages", () => {
@@ -104,17 +107,9 @@ describe("packed packages", () => {
     project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
     const { quorate: _, slim = "", ...packed } = await packOnce();
     installPacked(project, { ...packed, quorate: slim });
-    for (const node of new Set([process.execPath, ...entries.map(({ name }) => oldestNode(name))])) {
-      const fitting = entries.filter(({ name }) => node === process.execPath || node === oldestNode(name));
-      imported.set(
-        node,
-        importedNames(
-          project,
-          node,
-          fitting.map(({ specifier }) => specifier),
-        ),
-      );
-    }
+    const specifiers = entries.map(({ specifier }) => specifier);
+    for (const node of [process.execPath, getOldestNode()])
+      imported.set(node, importedNames(project, node, specifiers));
   });
 
   it("contain JavaScript, types, license and README, but no TypeScript or tests", () => {
@@ -144,12 +139,12 @@ describe("packed packages", () => {
 
   for (const { name, subpath, specifier } of entries) {
     it(`${specifier} has the recorded exports on the newest and oldest supported Node`, () => {
-      for (const node of [process.execPath, oldestNode(name)])
+      for (const node of [process.execPath, getOldestNode()])
         assert.deepEqual(imported.get(node)?.[specifier], [...recordedNames(name, subpath)].sort(), node);
     });
   }
 
-  it("every file parses on its package's oldest supported Node", () => {
+  it("every file parses on the oldest supported Node", () => {
     for (const name of names) {
       const folder = join(project, "node_modules", "@quorate", name, "dist");
       // The Solidity package has no JavaScript and no engines.
@@ -161,7 +156,7 @@ describe("packed packages", () => {
         for (const [identifier, text] of JSON.parse(require("node:fs").readFileSync(0, "utf8")))
           new SourceTextModule(text, { identifier, initializeImportMeta() {}, importModuleDynamically() {} });`;
       const { status, stderr } = spawnSync(
-        oldestNode(name),
+        getOldestNode(),
         ["--experimental-vm-modules", "--no-warnings", "--eval", script],
         {
           input: JSON.stringify(texts),

@@ -59,7 +59,7 @@ for (const { file, libraries, maxMegabytes } of [
     let project = "";
     let installed = "";
     const evaluate = (program: string): string =>
-      run(getOldestNode(root), ["--input-type=module", "--eval", program], project);
+      run(getOldestNode(), ["--input-type=module", "--eval", program], project);
 
     before(async () => {
       // Outside of the repository, so that nothing resolves to the workspace by accident.
@@ -90,7 +90,7 @@ for (const { file, libraries, maxMegabytes } of [
     it("runs the guide's example on the oldest Node", (t) =>
       runExamples(t, [file === "slim" ? "confirm.mjs" : "first-job.mjs"], {
         folder: project,
-        node: getOldestNode(root),
+        node: getOldestNode(),
       }));
 
     it("runs a program in a thread and locks a run, on the oldest Node", () => {
@@ -115,7 +115,7 @@ for (const { file, libraries, maxMegabytes } of [
         [...recordedNames(name, subpath)].sort(),
       ]);
       const specifiers = entries.map(({ specifier }) => specifier);
-      assert.deepEqual(importedNames(project, getOldestNode(root), specifiers), Object.fromEntries(wanted));
+      assert.deepEqual(importedNames(project, getOldestNode(), specifiers), Object.fromEntries(wanted));
     });
 
     it("keeps what its libraries share to itself", () => {

@@ -17,7 +17,7 @@ test("every client copes with every kind of dead server", async (t) => {
   const entries = { clients: join(import.meta.dirname, "clients-process.ts") };
   await bundle({ entries, folder, external: /^tiny-secp256k1$/, place: (text) => text, whole: true });
 
-  for (const [name, node] of Object.entries({ pinned: process.execPath, oldest: getOldestNode(root) })) {
+  for (const [name, node] of Object.entries({ pinned: process.execPath, oldest: getOldestNode() })) {
     await t.test(`on the ${name} Node.js`, async () => {
       using servers = await startDeadServers();
       const args = ["--expose-gc", join(folder, "clients.js"), JSON.stringify(servers.urls)];

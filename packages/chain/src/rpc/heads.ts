@@ -29,9 +29,6 @@ function getRecord({ health }: Endpoint): HeadRecord {
   return record;
 }
 
-/** Node 20 warns of a leak when more than ten listeners share a signal. */
-const fork = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal]);
-
 /** Whether an endpoint lacked a block that two others had already reported. */
 export function isBehind(endpoint: Endpoint): boolean {
   return getRecord(endpoint).isBehind;
@@ -65,7 +62,7 @@ export function checkHeads(endpoints: readonly Endpoint[], signal: AbortSignal):
 
     const isOutdated = now - record.checkedAt > OUTDATED_MS;
     if (isOutdated && canCompare)
-      record.firstCheck = withTimeout(ServerHealth.LATE_MS, fork(signal), () => check).catch(() => {});
+      record.firstCheck = withTimeout(ServerHealth.LATE_MS, signal, () => check).catch(() => {});
     record.checkedAt = now;
   }
 }
@@ -106,7 +103,7 @@ function findConfirmedHead(others: readonly Promise<number | undefined>[], head:
 async function readHead(endpoint: Endpoint, signal: AbortSignal): Promise<number | undefined> {
   try {
     const ask = (inner: AbortSignal): Promise<unknown> => endpoint.send({ method: "eth_blockNumber" }, inner);
-    const head = Number(await withTimeout(CHECK_EVERY_MS.healthy, fork(signal), ask));
+    const head = Number(await withTimeout(CHECK_EVERY_MS.healthy, signal, ask));
     getRecord(endpoint).head = head;
     return head;
   } catch {

@@ -174,20 +174,18 @@ export function createRateLimiter(
   };
 
   const enter = (weight: () => number, { signal, isUrgent, mayWait }: TakeOptions): Promise<void> => {
-    // A signal of its own, because Node 20 warns of a leak when many calls listen to one.
-    const own = signal && AbortSignal.any([signal]);
     let onAbort = (): void => {};
 
     return new Promise<void>((start, reject) => {
-      own?.throwIfAborted();
+      signal?.throwIfAborted();
       const waiter = { weight, mayWait, start, reject };
-      onAbort = () => dismiss(waiter, own?.reason);
-      own?.addEventListener("abort", onAbort);
+      onAbort = () => dismiss(waiter, signal?.reason);
+      signal?.addEventListener("abort", onAbort);
 
       waiting[isUrgent ? "unshift" : "push"](waiter);
       dismissIfImpatient(waiter);
       release();
-    }).finally(() => own?.removeEventListener("abort", onAbort));
+    }).finally(() => signal?.removeEventListener("abort", onAbort));
   };
 
   const slowDown = (refusal: unknown, waitMs: number | undefined, isSearch: boolean): void => {

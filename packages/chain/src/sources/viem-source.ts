@@ -145,9 +145,6 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
   const weightOf = getCallWeights(typeof urlOrClient === "string" ? urlOrClient : "");
   const health = typeof urlOrClient === "string" ? getServerHealth(urlOrClient) : undefined;
   const call = (method: string, params: unknown[], signal?: AbortSignal): Promise<unknown> => {
-    // Each call in a batch listens to the signal, and Node 20 warns of a leak above ten listeners.
-    if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
-
     const isSearch = method === "eth_getLogs";
     const attempt = (isUnbatched: boolean): Promise<unknown> => {
       const client = isUnbatched ? unbatched : batched;

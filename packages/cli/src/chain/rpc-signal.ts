@@ -1,5 +1,3 @@
-import { setMaxListeners } from "node:events";
-
 /** How long in-flight RPC calls may continue after Ctrl-C. */
 const GRACE_MS = 3_000;
 
@@ -11,7 +9,6 @@ export function getRpcSignal(signal: AbortSignal): AbortSignal {
   if (line === undefined) {
     line = new AbortController();
     controllers.set(signal, line);
-    setMaxListeners(0, line.signal);
     const soon = (): void => void setTimeout(abortRpcCalls, GRACE_MS, signal).unref();
     if (signal.aborted) soon();
     else signal.addEventListener("abort", soon, { once: true });

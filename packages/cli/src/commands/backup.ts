@@ -1,7 +1,6 @@
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { action } from "../framework/action.ts";
-import { requirePart } from "../parts.ts";
 
 /** `quorate backup` and `quorate restore`: the whole state folder, keys and votes included. */
 export function backupCommands(): Command[] {
@@ -11,8 +10,7 @@ export function backupCommands(): Command[] {
       .description("save a copy of your keys, jobs and settings")
       .action(
         action(async ({ home, output }, folder: string) => {
-          const { backupState, hasDatabase } = await import("@quorate/service/internal");
-          if (await hasDatabase(resolve(home))) requirePart("sqlite");
+          const { backupState } = await import("@quorate/service/internal");
           const target = resolve(folder);
           const { files, createdAt } = await backupState(resolve(home), target);
           for (const file of Object.keys(files).filter((each) => basename(each) === "database.json"))

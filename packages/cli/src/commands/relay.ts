@@ -7,7 +7,6 @@ import { action, lazyAction } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parsePort } from "../input/ports.ts";
-import { requirePart } from "../parts.ts";
 import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
 import { readRelaySettings } from "../server/relay-settings.ts";
 import { setupCommand } from "../server/relay-setup.ts";
@@ -52,8 +51,6 @@ export async function runRelay(
   options: RelayOptions,
   onReady: (url: string) => unknown,
 ): Promise<void> {
-  requirePart("sqlite");
-
   const { home, signal } = context;
   // Imported lazily, because other commands need no HTTP server.
   const { parseRelayConfig, startRelay } = await import("@quorate/relay/internal");

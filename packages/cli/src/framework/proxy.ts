@@ -1,4 +1,4 @@
-// Node's fetch ignores the proxy variables, and its own switch for them is missing on Node 20 and proxies loopback.
+// Node's fetch ignores the proxy variables, and its own switch for them also proxies loopback.
 import { subscribe } from "node:diagnostics_channel";
 import { BlockList, isIP } from "node:net";
 import type { Dispatcher } from "undici";

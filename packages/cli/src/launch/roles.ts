@@ -70,7 +70,7 @@ export function checkRoleOptions(context: Context, options: RoleOptions): void {
   if (url !== undefined) parseOrigin(url, "--url");
   if (name !== undefined) parseName(name);
 
-  if (role !== "requester") requirePart(role === "provider" ? "node" : "sqlite");
+  if (role === "provider") requirePart("node");
 }
 
 export async function takeRole(typed: Context, options: RoleOptions): Promise<void> {
@@ -147,8 +147,6 @@ async function joinAsProvider(joined: Context, options: RoleOptions): Promise<vo
 }
 
 async function joinAsDataProvider(joined: Context, options: RoleOptions): Promise<void> {
-  requirePart("sqlite");
-
   const { queryMarket, relays } = joined.network().network;
   if (queryMarket === undefined)
     throw new FatalError(

@@ -4,7 +4,6 @@ import { toContractError } from "@quorate/sdk/internal";
 import { zeroAddress } from "viem";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
 import { type Context, createContext } from "../framework/context.ts";
-import { hasPart, requirePart } from "../parts.ts";
 import { ask } from "../server/guided-setup.ts";
 import type { Network } from "../state/config.ts";
 import { type Ceremony, readCeremony } from "./ceremony.ts";
@@ -48,9 +47,6 @@ export async function makePlan(
   options: DeployOptions,
   getTestToken?: (chainId: number) => Hex | undefined,
 ): Promise<Plan> {
-  // A missing part restarts the command, so this comes before the first prompt.
-  if (options.startRelay) requirePart("sqlite");
-
   const { output, signal } = context;
   /** Asks again after an invalid answer. */
   async function take<T>(
@@ -116,7 +112,7 @@ export async function makePlan(
     (folder) => (folder === "" ? undefined : readCeremony(folder)),
   );
 
-  const offersRelay = known === undefined && options.yes !== true && hasPart("sqlite");
+  const offersRelay = known === undefined && options.yes !== true;
   const relayPort = await take(
     options.startRelay ?? (offersRelay ? undefined : ""),
     ["Port for a relay on this machine, such as 7400, or nothing", "--start-relay", ""],

@@ -25,8 +25,8 @@ const SQLITE_LOCK_OFFSET = 0x4000_0000;
  * Takes an exclusive lock without waiting. The kernel releases it when the process ends for any reason, so it never
  * goes stale. It excludes other threads too, and needs no `node:sqlite`.
  *
- * Other processes may take only SQLite's lock for the same paths, so that one is taken too where Node has it. On Node
- * 20, Linux shows whether such a process holds it, but nothing keeps that process from taking it later.
+ * Other processes may take only SQLite's lock for the same paths, so that one is taken too where Node has it. Without
+ * it, Linux shows whether such a process holds it, but nothing keeps that process from taking it later.
  *
  * @param path File or directory to lock. The lock files are `<path>.os.lock` and `<path>.lock`.
  * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`, `LOCK_UNAVAILABLE`.

@@ -1,4 +1,4 @@
-// File locking through SQLite, and lock errors. Node 20 has no `node:sqlite`, so nothing here imports it.
+// File locking through SQLite, and lock errors. A runtime may lack `node:sqlite`, so nothing here imports it.
 import { dirname } from "node:path";
 import { FatalError, QuorateError } from "../errors.ts";
 
@@ -28,18 +28,9 @@ export function lockWithSqlite<Connection extends SqliteConnection>(
   return lock;
 }
 
-/**
- * Returns `DatabaseSync` if this Node has it, without the warning that it's experimental: the application didn't ask
- * for SQLite.
- */
+/** Returns `DatabaseSync`, unless it's switched off, as by `--no-experimental-sqlite`. */
 export function findSqlite(): SqliteClass | undefined {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return (process.getBuiltinModule("node:sqlite") as { DatabaseSync: SqliteClass } | undefined)?.DatabaseSync;
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  return (process.getBuiltinModule("node:sqlite") as { DatabaseSync: SqliteClass } | undefined)?.DatabaseSync;
 }
 
 /** Another process holds the state. */

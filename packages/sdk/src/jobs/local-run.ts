@@ -23,7 +23,7 @@ import { type FittedRun, isSameLimits } from "./fit-limits.ts";
 
 type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
 
-/** Half of the cores, so that no run hits a time limit that it would meet alone. Node 20 doesn't say, and gets one. */
+/** Half of the cores, so that no run hits a time limit that it would meet alone. */
 const MAX_LOCAL_RUNS = Math.min(4, Math.ceil(((globalThis as Host).navigator?.hardwareConcurrency ?? 1) / 2));
 
 const queues = new WeakMap<object, Semaphore>();

@@ -70,17 +70,6 @@ async function finishCopy(original: string, copy: string): Promise<void> {
   }
 }
 
-/**
- * Whether a state directory holds a SQLite database. Only then does {@link backupState} need `node:sqlite`.
- *
- * @throws `STATE_MISSING`.
- */
-export async function hasDatabase(directory: string): Promise<boolean> {
-  await assertDirectory(directory);
-  for (const file of await listFiles(directory)) if (await isDatabase(join(directory, file))) return true;
-  return false;
-}
-
 /** Locks every database in a directory while `work` runs. */
 async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> {
   const locks: DatabaseSync[] = [];

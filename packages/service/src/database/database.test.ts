@@ -16,7 +16,7 @@ import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { isQuorateError } from "@quorate/core";
-import { backupState, hasDatabase, restoreState } from "./backup.ts";
+import { backupState, restoreState } from "./backup.ts";
 import { openDatabase } from "./open.ts";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-database-"));
@@ -170,13 +170,4 @@ test("an incomplete, damaged or extended backup is refused and leaves nothing be
   }
   await assert.rejects(backupState(join(root, "nowhere"), fresh()), hasCode("STATE_MISSING"));
   chmodSync(target, 0o700);
-});
-
-test("only a folder with a SQLite file has a database, whatever its files are called", async () => {
-  const state = fresh();
-  mkdirSync(state, { recursive: true });
-  writeFileSync(join(state, "notes.db"), "text");
-  assert.equal(await hasDatabase(state), false);
-  openDatabase(join(state, "provider", "data", "votes"), { migrations: ["CREATE TABLE t (v)"] }).close();
-  assert.equal(await hasDatabase(state), true);
 });

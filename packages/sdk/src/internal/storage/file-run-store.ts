@@ -11,8 +11,7 @@ export type FileRunStoreOptions = {
 
 /**
  * A run store in a folder. Its locks are the kernel's: they exclude other threads, processes and containers, and a
- * crash releases them. On Linux they need the `flock` program or Node 22.13, and `lock` throws `LOCK_UNAVAILABLE` if it
- * has neither.
+ * crash releases them.
  */
 export function fileRunStore({ directory }: FileRunStoreOptions): RunStore {
   const toPath = (key: string): string => join(directory, `${checkRunKey(key)}.json`);
