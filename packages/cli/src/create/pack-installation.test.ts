@@ -3,7 +3,7 @@ import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { list } from "tar/list";
+import { list } from "tar";
 import { packInstallation } from "./pack-installation.ts";
 
 const SHIPPED = [
@@ -34,7 +34,7 @@ test("packs the shipped files, hard links as files, and none of the user's secre
 
   const packed: string[] = [];
   const file = await packInstallation(root, root, t.signal);
-  await list({ file, onReadEntry: ({ type, path }) => type === "File" && packed.push(path) });
+  await list({ file, onEntry: ({ type, path }) => type === "File" && packed.push(path) });
 
   assert.deepEqual(packed.sort(), [...SHIPPED, "packages/LICENSE"].map((path) => `package/${path}`).sort());
 });

@@ -41,7 +41,7 @@ function readManifest(folder: string): Manifest {
 
 /** `npm pack` takes five times as long, for a slightly smaller file. */
 async function writeTarball(folder: string, tarball: string, signal: AbortSignal): Promise<void> {
-  const { create } = await import("tar/create");
+  const { create } = await import("tar");
   const paths = [...ALWAYS_PACKED, ...readManifest(folder).files.map((path) => posix.normalize(path))];
 
   const archive = create(
