@@ -1,4 +1,4 @@
-// Go's programs are too large to ship, so its template is built here. Needs Go 1.21 or newer.
+// Go's programs are too large to ship, so its template is built here. Needs Go 1.27 or newer.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

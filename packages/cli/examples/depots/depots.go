@@ -1,3 +1,5 @@
+//go:build go1.27
+
 // Places depots so that every city has one within reach. Each depot goes where it serves the most remaining cities.
 package main
 
