@@ -97,7 +97,7 @@ export async function addLicenseAndScript(name: string, target: string): Promise
     cwd: root,
     input: join(source, script.entry),
     // A page that only checks certificates runs no programs.
-    external: /^@quorate\/sandbox\b/,
+    external: ["@quorate/sandbox", "@quorate/sandbox/internal"],
     platform: "browser",
     transform: { target: "es2022" },
     logLevel: "silent",
