@@ -4,6 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
+import { unpackArtifacts } from "./circuits/stored.ts";
 import { relocateLinks } from "./docs/markdown.ts";
 import { isMain, readOptions } from "./lib/check.ts";
 import { buildCommand } from "./lib/command.ts";
@@ -111,6 +112,8 @@ async function stage(name: string, work: string): Promise<string> {
     if (extra !== "dist" && existsSync(join(source, extra)))
       cpSync(join(source, extra), join(target, extra), { recursive: true });
   }
+  // A fresh clone has them only compressed.
+  if (name === "proofs") unpackArtifacts(join(target, "artifacts"));
   const readme = `packages/${name}/README.md`;
   const locate = (path: string): string | undefined =>
     path === readme || (path.startsWith(`packages/${name}/`) && existsSync(join(work, path))) ? path : undefined;
