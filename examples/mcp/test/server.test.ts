@@ -76,7 +76,7 @@ test("a call can't choose the price, the providers or a path", async (t) => {
 
   await run(JOB);
   const requests = runJob.mock.calls.map((call) => call.arguments[0]);
-  assert.deepEqual(requests, [{ ...JOB, maxPrice: "1", localFiles: false, draw: undefined }]);
+  assert.deepEqual(requests, [{ ...JOB, maxPrice: "1", localFiles: false }]);
 });
 
 test("an error says whether to retry, and a retry runs again", async (t) => {
