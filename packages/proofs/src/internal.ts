@@ -25,7 +25,6 @@ export {
   developmentVerifiers,
   drawChallenge,
   type ExpectedStatement,
-  encodeValue,
   evaluateStatement,
   FIELD_MODULUS,
   findKeyRisk,
@@ -109,8 +108,6 @@ export {
   consentRequestToJson,
   type DetailedConsentReview,
   parseConsentRequest,
-  reviewConsent,
-  signConsent,
   type WarningCode,
 } from "./review.ts";
 export { datasetDefinitionSchema } from "./schemas.ts";
@@ -121,8 +118,6 @@ export {
   isPublicKey,
   type PublicKey,
   type Subject,
-  subjectFromSecret,
-  subjectIdOf,
   type TypedDataSigner,
   verifySignature,
 } from "./subject.ts";

@@ -11,6 +11,7 @@ export {
   type RunQueryParameters,
   runQuery,
 } from "./queries/asker/run-query.ts";
+export { getTrustedProofs } from "./queries/client.ts";
 export { consentLink, returnedConsent } from "./queries/links.ts";
 export { createSubject, type SubjectOptions } from "./queries/subject/create-subject.ts";
 export type { SubjectClient } from "./queries/subject/subject-client.ts";

@@ -21,9 +21,9 @@ export type DrawSeedParameters = DrawOptions & {
    * can't be ruled out.
    */
   readonly name?: string | undefined;
-  /** Tells unnamed draws of one list apart, as the `name` of `fixDraw` does. It stays off the chain. */
+  /** Tells unnamed draws of one list apart. It stays off the chain. */
   readonly label?: string | undefined;
-  /** See `fixDraw`. */
+  /** Confirms that nothing is pending, if the wallet never reported whether it sent the lock. Check its history first. */
   readonly nothingIsPending?: boolean | undefined;
 };
 
@@ -49,7 +49,7 @@ const PARAMETERS: OptionNames<DrawSeedParameters> = {
 
 /**
  * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed per name, however often
- * and from whichever machine it asks. A list that `fixDraw` locked under the same label keeps its seed.
+ * and from whichever machine it asks. A list that was locked without the registry under the same label keeps its seed.
  *
  * @throws `DRAW_FIXED` if the name was used for another list, program or settings.
  * @example

@@ -46,7 +46,7 @@ export type Keeper = {
   readonly programStore?: Pick<RunStore, "get" | "put"> | undefined;
   /** Caches the blocks of shared files, which relays may drop. It calls `fetch` for a block that it lacks. */
   readonly cacheBlock?: ((cid: string, fetch: () => Promise<Uint8Array>) => Promise<Uint8Array>) | undefined;
-  /** Returns a shared file if it's installed here. See `readInstalledFile` in `@quorate/sdk/node`. */
+  /** Returns a shared file if it's installed here. */
   readonly readInstalledFile?: ((file: SharedFile) => Promise<Uint8Array | undefined>) | undefined;
   readonly logger?: Logger | undefined;
 };

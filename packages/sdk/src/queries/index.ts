@@ -9,7 +9,7 @@ export type { PreparedQuery } from "./asker/prepare-query.ts";
 export { MAX_QUERY_LABEL } from "./asker/request-consent.ts";
 export { finishQuery, type QueryEvent, startQuery } from "./asker/run-query.ts";
 export { getQueryStatus, type QueryStatus } from "./asker/status.ts";
-export { getAsker, getTrustedProofs } from "./client.ts";
+export { getAsker } from "./client.ts";
 export { type FetchedDataset, fetchDataset, findOffer } from "./fetch-dataset.ts";
 export {
   checkReturnAddress,
