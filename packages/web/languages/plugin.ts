@@ -7,15 +7,15 @@ import { rewriteTexts } from "./texts.ts";
 /** With forward slashes on Windows too, like the ids of modules. */
 const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
-const PROGRAMS = /\/programs\/src\/(index|catalog|setting-warnings|summaries|descriptions\/.+)\.ts$/;
+const PROGRAMS = /\/programs\/src\/(index|internal|catalog|setting-warnings|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
 const VERDICT =
-  /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;
+  /\/(receipt-check\/src\/(internal-questions|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;
 /** A link's page shows its program, its table's rules and its verdict, so all modules that lead to them. */
 const LINKS = /\/sdk\/src\/links\/[\w-]+\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
 const WARNINGS =
-  /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|fallback|header|wording))\.ts$/;
+  /\/runtimes\/src\/(index|internal|(python-|output-)?warnings|python\/(explain-run|fallback|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 
