@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } f
 import { join, relative } from "node:path";
 import { packageNames, root } from "../../../scripts/lib/workspace.ts";
 
-/** The release that users upgrade from. */
-export const LAST_RELEASE = { version: "0.6.0", commit: "b11844bdd" } as const;
+/** The release that users upgrade from, and the Node.js that its providers need. */
+export const LAST_RELEASE = { version: "0.6.0", commit: "b11844bdd", node: "24.24.0" } as const;
 
 /** Writes the release's files into an existing folder. */
 export function extractRelease(folder: string): void {

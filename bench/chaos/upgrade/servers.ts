@@ -1,9 +1,11 @@
 // An earlier version begins three jobs as provider, relay and requester. This one finishes them, on the same folders.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { type CliOptions, ok, type Running, startCommand } from "../../../test/e2e/cli/quorate.ts";
+import { getNode } from "../../../test/integration/pack/install.ts";
 import type { HonestMarket } from "../../lib/honest-market.ts";
+import { LAST_RELEASE } from "./release.ts";
 
 /** What to upgrade from. */
 export type UpgradeOptions = {
@@ -36,13 +38,19 @@ async function upgrade(
   { from, isSmoke }: UpgradeOptions,
   servers: Running[],
 ): Promise<Upgrade> {
-  const old: CliOptions = { program: resolve(from), cwd: market.folder };
+  const PATH = [dirname(getNode(LAST_RELEASE.node)), process.env.PATH].join(delimiter);
+  const asEarlier = (who: CliOptions): CliOptions => ({
+    ...who,
+    program: resolve(from),
+    cwd: market.folder,
+    env: { ...who.env, PATH },
+  });
   const party = (name: string) => ({ home: join(market.folder, name), env: { QUORATE_PASSPHRASE: "correct horse" } });
   const [provider, customer] = [party("upgraded"), party("customer")];
   const earlier = (words: string, who: CliOptions, ...paths: readonly string[]) =>
-    ok([...words.split(" "), ...paths], { ...who, ...old });
-  const serve = async (words: string, version: CliOptions): Promise<Running> => {
-    const server = startCommand([...words.split(" "), "--json"], { ...provider, ...version });
+    ok([...words.split(" "), ...paths], asEarlier(who));
+  const serve = async (words: string, who: CliOptions): Promise<Running> => {
+    const server = startCommand([...words.split(" "), "--json"], who);
     servers.push(server);
     await server.says(/^\{"(url|ready)":.*\n/m);
     return server;
@@ -50,7 +58,7 @@ async function upgrade(
   const { deployment, rpc, relays, providers } = market;
   const network = `network add local --rpc ${rpc} --market ${deployment.market} --token ${deployment.token} --confirmations 1`;
   await earlier(network, provider);
-  const relay = await serve("relay start --port 0", old);
+  const relay = await serve("relay start --port 0", asEarlier(provider));
   const { url } = JSON.parse(relay.stdout()) as { url: string };
   for (const who of [provider, customer])
     for (const words of [
@@ -64,7 +72,7 @@ async function upgrade(
   writeFileSync(made.policy as string, JSON.stringify({ ...policy, panel: { unknown: "accept" } }));
   for (const words of ["provider deposit 1000", "provider agent add --max-bond 100", `devnet fund ${made.agent}`])
     await earlier(words, provider);
-  const agent = await serve("provider start", old);
+  const agent = await serve("provider start", asEarlier(provider));
 
   const peers = providers.slice(0, 2);
   for (const [n, each] of [made, ...peers].entries())
@@ -87,8 +95,8 @@ async function upgrade(
   await Promise.all([agent.ended(), relay.ended()]);
 
   await ok(["provider", "setup"], provider);
-  await serve(`relay start --port ${new URL(url).port}`, {});
-  await serve("provider start", {});
+  await serve(`relay start --port ${new URL(url).port}`, provider);
+  await serve("provider start", provider);
   const secondsAway = Math.round((performance.now() - stoppedAt) / 1_000);
   await ok(["job", "open", jobs[2] as string, "--yes"], customer);
   await peers[0]?.restart();
