@@ -41,7 +41,7 @@ const LIKE_NODE: Readonly<Record<string, Files>> = {
     "c.mjs": "export default 3;",
     "node_modules/string_decoder/index.js": 'module.exports = "from npm";',
     "node_modules/shim": { link: ".pnpm/shim@1/node_modules/shim" },
-    "node_modules/.pnpm/shim@1/node_modules/shim/package.json": '{ "type": "module", "exports": "./start" }',
+    "node_modules/.pnpm/shim@1/node_modules/shim/package.json": '{ "exports": "./start" }',
     "node_modules/.pnpm/shim@1/node_modules/shim/start": 'module.exports = require("peer");',
     "node_modules/.pnpm/shim@1/node_modules/peer/index.js": 'module.exports = "peer";',
   },
@@ -83,6 +83,16 @@ for (const [name, files] of Object.entries(LIKE_NODE)) {
     assert.deepEqual({ exitCode, text, errors }, { ...runNode(program), exitCode: 0, errors: "" });
   });
 }
+
+test("a file without an extension is CommonJS when it's required, even in a package of ES modules", async (t) => {
+  // Node.js 26 refuses this, but published projects keep their results.
+  enterProject(t, {
+    "a.js": 'console.log(require("shim"));',
+    "node_modules/shim/package.json": '{ "type": "module", "exports": "./start" }',
+    "node_modules/shim/start": 'module.exports = "shim";',
+  });
+  assert.equal((await preview({ program: "a.js" })).text, "shim\n");
+});
 
 test("a program ends with Node's exit code", async (t) => {
   const programs = {
