@@ -8,9 +8,9 @@ import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
-import { pathToFileURL } from "node:url";
-import { connectPostgres } from "@quorate/cluster/internal";
+import { connectPostgres, moveToPostgres } from "@quorate/cluster/internal";
 import { type Hex, pause, systemClock, unixSeconds } from "@quorate/core/internal";
+import { getRelayStorage } from "@quorate/relay/internal";
 import { startTcpLink, testDomain, testHash } from "@quorate/testkit";
 import { encodeEnvelope, type MessagePage, signEnvelope } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
@@ -58,9 +58,7 @@ export async function measureRelays({ url, checkout, delayMs, messages }: Setup,
   const link = stack.use(await startTcpLink([url], delayMs));
   const agent = stack.adopt(new Agent({ keepAlive: true }), (used) => used.destroy());
   const database = stack.adopt(await connectPostgres(url), (client) => client.end());
-  const load = (name: string) => import(pathToFileURL(join(checkout, "packages", name, "src", "index.ts")).href);
-  const [{ moveToPostgres }, { relayHoldings }] = await Promise.all([load("cluster"), load("relay")]);
-  await moveToPostgres(relayHoldings(join(folder, "first")), { url, name: `${count} processes` });
+  await moveToPostgres(getRelayStorage(join(folder, "first")), { url, name: `${count} processes` });
   // The move blocks this thread, so it couldn't have gone through the link.
   const file = join(folder, "first", "database.json");
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), url: link.url }));

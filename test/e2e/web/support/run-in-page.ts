@@ -13,7 +13,7 @@ import { openTab } from "./engines/tab.ts";
 type Encoded = { readonly manifest: Package["manifest"]; readonly files: readonly (readonly [string, string])[] };
 
 /** The web app's worker ends with its one task, and most of a run would be the start of the next. */
-const WORKER = `import { previewPackage } from "@quorate/sdk";
+const WORKER = `import { previewPackage } from "@quorate/sdk/internal/steps";
 self.onmessage = ({ data }) => previewPackage(data).then(
   (result) => self.postMessage({ result }),
   (error) => self.postMessage({ error: String(error) }),
