@@ -1,3 +1,3 @@
 // The `<quorate-result>` element, for pages that show a result. It needs `@quorate/receipt-check`.
 
-export { defineResultElement } from "./element.ts";
+export { defineResultElement, type ResultElement } from "./element.ts";
