@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PassThrough } from "node:stream";
 import { test } from "node:test";
 import type { SandboxPort } from "@quorate/agent/internal";
 import { JobStatus, type Package, Verdict } from "@quorate/core/internal";
@@ -125,11 +124,21 @@ test("formats money with cents, and never drops digits", () => {
   assert.equal(formatMoney(0n), "$0.00");
 });
 
+function recordOutput() {
+  return {
+    text: "",
+    write(text: string): boolean {
+      this.text += text;
+      return true;
+    },
+  };
+}
+
 test("the narrative names who was paid what, and what became of bonds", () => {
-  const out = new PassThrough();
+  const out = recordOutput();
   const narrator = createNarrator(out, (account) => (account === testAddress(1) ? "One" : "Two"));
   narrator.end(observedJob(), "try");
-  const text = String(out.read());
+  const text = out.text;
   assert.match(text, /Inconclusive by One, in 2 transactions, 150 gas/);
   assert.match(text, /One +seat +Undecided/);
   assert.match(text, /Two +seat +Late .*bond of .* burned/);
@@ -137,12 +146,12 @@ test("the narrative names who was paid what, and what became of bonds", () => {
 
 test("without --verbose, offers are left out, and a repeated scenario gets one heading", () => {
   const narrate = (verbose: boolean): string => {
-    const out = new PassThrough();
+    const out = recordOutput();
     const narrator = createDemoNarrator(out, () => "One", verbose);
     for (const [index, scenario] of scenarios.entries()) narrator.begin(scenario, index + 1, scenarios.length);
     narrator.tell({ type: "offer", provider: testAddress(1), price: "1", accepted: true, reasons: [] });
     narrator.tell({ type: "failed", code: "NO_OFFERS", message: "Nobody made an offer." });
-    return String(out.read());
+    return out.text;
   };
 
   const brief = narrate(false);
