@@ -163,6 +163,7 @@ async function settle(
     for await (const offer of requester.collectOffers(jobId)) if (offers.push(offer) === jobOptions.seats) break;
     await sending.run(async () => requester.openJob(jobId, await requester.selectOffers(jobId, offers)));
 
+    await Array.fromAsync(requester.watchJob(jobId));
     const { bytes } = await requester.fetchResult(jobId);
     return (await isRight(bytes)) ? undefined : "the result differs from the expected one";
   } catch (error) {

@@ -46,7 +46,7 @@ const victims = ["agent/agent-process", "relay/relay-process", "domain/agent-pro
 const programs = {
   ...commandLine,
   // Programs that benchmarks measure in their installed form.
-  sandbox: "packages/sandbox/src/node/index.ts",
+  sandbox: "packages/sandbox/src/node/internal.ts",
   sdk: "packages/sdk/src/node.ts",
   ...Object.fromEntries(victims.map((name) => [name, `test/integration/${name}.ts`])),
   "domain/kill-child": "packages/domain/src/testing/kill-child.ts",
