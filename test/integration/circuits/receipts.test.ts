@@ -557,7 +557,7 @@ describe("a relying party's check", () => {
       [{ person: "Ada" }, /person/],
       [{ maxAgeS: "30" }, /maxAge/],
       [{ challenge: { text: "", signature: "0x" } }, /challenge\.text/],
-      [{ verificationKeys: { "sealed-answer": { protocol: "groth16" } } }, /parseVerificationKey/],
+      [{ verificationKeys: { "sealed-answer": { protocol: "groth16" } } }, /the network file's verificationKeys/],
     ];
     const silent = createClient({ transport: custom({ request: () => assert.fail("a chain was asked") }) });
     for (const [over, words] of wrong) {

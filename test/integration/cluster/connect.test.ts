@@ -230,7 +230,7 @@ it("connection options mean what they mean to psql", async () => {
   assert.equal(await askQuorate(postgres.url, { ...nobody, PGREQUIREPEER: "postgres" }), "refused");
 
   // psql knows `system` from version 16 on. A process reads the system's certificates once.
-  const program = `const { connectPostgres } = await import("@quorate/cluster");
+  const program = `const { connectPostgres } = await import("@quorate/cluster/internal");
     for (const url of process.argv.slice(1))
       console.log(await connectPostgres(url).then((client) => client.end()).then(() => "tls", () => "refused"));`;
   const urls = ["host=localhost", "host=127.0.0.1", "host=localhost&sslmode=require"].map((options) =>
