@@ -177,6 +177,8 @@ export function buildCommand(
     `--wasm-max-mem-pages=${limits.memoryPages}`,
     `--stack-size=${limits.stackKib}`,
     ...(limits.inlines ? [] : ["--no-wasm-inlining"]),
+    // Deoptimizing needs baseline code. V8 aborts if a warm-up turns that off while a function is being optimized.
+    "--no-wasm-deopt",
     "--v8-pool-size=1",
     "--expose-gc",
     ...entry,
