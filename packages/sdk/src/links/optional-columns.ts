@@ -5,6 +5,7 @@ import type { TableMapping } from "@quorate/tables/internal";
 import type { CertificateCaveat } from "../certificates/caveats.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";
 import { readChoices } from "../rules/table-rules.ts";
+import { listOptionalColumns } from "../tables/optional-columns.ts";
 import { readTableRecord } from "../tables/record.ts";
 import { type TableWording, tableWording } from "../tables/wording.ts";
 import type { LinkAnnouncement } from "./announcement.ts";
@@ -26,9 +27,7 @@ export async function compareColumns(
   // Without a mapping, saying how weights are shown announces that there may be some.
   const isOpen = (name: string): boolean =>
     mapping === undefined && name === "ballots" && "weighted-ballots" in settings;
-  const optional = program.columns
-    .filter(({ name, isOptional, seriesUpTo }) => isOptional && seriesUpTo === undefined && !isOpen(name))
-    .map(({ name }) => name);
+  const optional = listOptionalColumns(program).filter((name) => !isOpen(name));
   if (optional.length === 0) return { differing: [], isInDoubt: false };
 
   // It imports the table reader, which a page with a link's rules doesn't need.

@@ -16,6 +16,7 @@ import {
   hasUnannouncedValues,
   listPickingFilters,
 } from "./left-out.ts";
+import { listOptionalColumns } from "./optional-columns.ts";
 import {
   isPlainReading,
   NO_ORIGINAL,
@@ -208,9 +209,9 @@ function withOptionalColumns(
   read: TableMapping | undefined,
   { program }: JobTable,
 ): TableChoices {
-  const unrecorded = program.columns
-    .filter(({ name, isOptional, seriesUpTo }) => isOptional && seriesUpTo === undefined && !choices.columns?.[name])
-    .flatMap(({ name }) => (read?.columns[name] === undefined ? [] : [[name, read.columns[name]] as const]));
+  const unrecorded = listOptionalColumns(program)
+    .filter((name) => !choices.columns?.[name])
+    .flatMap((name) => (read?.columns[name] === undefined ? [] : [[name, read.columns[name]] as const]));
   if (unrecorded.length === 0) return choices;
 
   return { ...choices, columns: { ...(choices.columns ?? read?.columns), ...Object.fromEntries(unrecorded) } };
