@@ -31,7 +31,7 @@ export function jobsUnmatched({ next }: Pick<Context, "next">, jobIds: readonly 
  * @throws FatalError `RUN_UNMATCHED`
  */
 export async function stopForNotedJobs(
-  { home, signal }: Pick<Context, "home" | "signal">,
+  { home, signal, next }: Pick<Context, "home" | "signal" | "next">,
   client: JobClient,
 ): Promise<void> {
   const mayBeRepeated = async (jobId: Hex): Promise<boolean> => {
@@ -47,8 +47,8 @@ export async function stopForNotedJobs(
   if (paid.length === 0) return;
 
   for (const { file } of paid) rmSync(file, { force: true });
-  const jobIds = paid.map(({ jobId }) => jobId).join(" ");
-  throw new FatalError("RUN_UNMATCHED", `This command may repeat a paid job: ${jobIds}`, { details: { jobIds } });
+  const jobIds = paid.map(({ jobId }) => jobId);
+  throw jobsUnmatched({ next }, jobIds);
 }
 
 /** Skips notes that are missing or damaged. */
