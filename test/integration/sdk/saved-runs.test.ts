@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core/internal";
-import { drawSeed, toFixedDraw } from "@quorate/sdk/draws";
+import { drawSeed } from "@quorate/sdk/draws";
 import { memorySendingStore } from "@quorate/sdk/internal";
 import {
   type BatchProgress,
@@ -16,7 +16,6 @@ import {
   startRun,
 } from "@quorate/sdk/internal/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
-import { sha256, toBytes } from "viem";
 import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
 import { saveResult } from "../../../packages/sdk/src/requester/results/saved-result.ts";
 import { temporaryFolder } from "./fixture.ts";
@@ -476,24 +475,39 @@ it("of 10,000 stored runs, only those without an id are read, and only once", as
   assert.equal(countReads(), 5_000);
 });
 
-for (const name of [undefined, "Door prize"]) {
-  it(`finishes a draw that was locked with its whole file, ${name ? "with" : "without"} a name`, async (t) => {
-    const { quorate } = await setUp(t);
-    const { chain } = market;
-    const source = { program: "draw", files: { "guests.csv": "name,email\nAda,a@example.org\nBen,b@example.org\n" } };
-    const onProgress = ({ step }: { step: string }) =>
-      void (step === "waiting" && chain.test.mine({ blocks: 5, interval: 1 }));
-    const draw = { name, seedFrom: "block", onProgress } as const;
+/** Draws as 0.4.0 locked them, with the hash of the list that it made. */
+const LOCKED_DRAWS = {
+  "its whole file": {
+    source: { files: { "guests.csv": "name,email\nAda,a@example.org\nBen,b@example.org\n" } },
+    list: "b965142bada22efa90115b5d29859db49279320b2b2babf54affe43e2cf68a90",
+  },
+  "fewer rows": {
+    source: {
+      files: { "guests.csv": "name,Status\nAda,Paid in full\nBen,Paid  in full\nCy,Refunded\nDev,Paid in full\n" },
+      table: { where: { Status: "Paid in full" } },
+    },
+    list: "9a3b995a8d9dccf8fe2accc46c0e330f6d41b096fa267590afdabe2a4d1db666",
+  },
+};
+const LOCKED_PROGRAM = "ca961714afbeafffe01f85da0c90d5eac162b840da747e8fd5a51f59c1cac730";
 
-    const locked = toFixedDraw(await loadProgram({ ...source, settings: { seed: "1".repeat(64), from: "dice" } }), [
-      "seed",
-      "from",
-    ]);
-    assert.equal(locked.list, sha256(toBytes(source.files["guests.csv"])).slice(2));
-    await drawSeed({ ...chain.client(1), sending: memorySendingStore() }, { ...draw, draw: locked });
+for (const [title, { source, list }] of Object.entries(LOCKED_DRAWS)) {
+  for (const name of [undefined, `Prize for ${title}`]) {
+    it(`finishes a draw that was locked with ${title}, ${name ? "with" : "without"} a name`, async (t) => {
+      const { quorate } = await setUp(t);
+      const { chain } = market;
+      const onProgress = ({ step }: { step: string }) =>
+        void (step === "waiting" && chain.test.mine({ blocks: 5, interval: 1 }));
+      const draw = { name, seedFrom: "block", onProgress } as const;
 
-    const { text, warnings } = await quorate.runJob({ ...script, ...source, draw });
-    assert.equal(JSON.parse(text).listHash, locked.list);
-    assert.match(warnings.join(), /locked with its whole file/);
-  });
+      const locker = { ...chain.client(1), sending: memorySendingStore() };
+      const { seed } = await drawSeed(locker, { ...draw, draw: { list, program: LOCKED_PROGRAM, settings: [] } });
+
+      const confirm = () => assert.fail("It asks to lock again.");
+      const job = { ...script, ...source, program: "draw", draw: { ...draw, confirm } };
+      const { text, warnings } = await quorate.runJob(job);
+      assert.partialDeepStrictEqual(JSON.parse(text), { listHash: list, seed: seed.slice(2) });
+      assert.match(warnings.join(), /locked when its table was read differently/);
+    });
+  }
 }

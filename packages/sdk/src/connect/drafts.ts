@@ -1,6 +1,6 @@
 // Turns a connection's requests into what the preparation takes.
 import { FatalError } from "@quorate/core";
-import { findLockedVersion, isListLocked } from "../draws/find-locked.ts";
+import { findLockedList, findLockedVersion } from "../draws/find-locked.ts";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import type { JobClient } from "../jobs/client.ts";
@@ -34,8 +34,9 @@ export type Job = WithFrontEnd<JobRequest>;
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
 
-const LOCKED_WHOLE =
-  "This draw was locked with its whole file, so it's finished with that, including any unused columns.";
+const LOCKED_OTHERWISE =
+  "This draw was locked when its table was read differently, so it's finished with that list, and not with the one " +
+  "that a preview shows. That list may have unused columns, fewer rows or other spellings.";
 
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
 export async function toJobDraft(
@@ -54,11 +55,10 @@ export async function toJobDraft(
   } = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
   if (purpose !== "estimate") requireDrawOption(request, current);
 
-  // The copy would be refused under that draw's name, and be drawn again without one.
-  const whole = getIdentities(current)?.wholeList;
-  const isLockedWhole = draw && whole && (await isListLocked(getDrawer(client, draw), whole, draw));
-  if (isLockedWhole) call.warn(LOCKED_WHOLE);
-  const pkg: LoadedProgram = isLockedWhole ? { ...current, ...whole } : current;
+  const others = draw && (await getIdentities(current)?.loadOtherLists?.());
+  const other = draw && others && (await findLockedList(getDrawer(client, draw), current, others, draw));
+  if (other !== undefined) call.warn(LOCKED_OTHERWISE);
+  const pkg: LoadedProgram = { ...current, ...other };
 
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);

@@ -26,13 +26,23 @@ export async function findLockedPackage(
   return previous && (await isLockedAs(client, previous, { name, label })) ? previous : undefined;
 }
 
-/** Whether the account locked a draw with this list, for this version of its program or the previous one. */
-export async function isListLocked(
+/**
+ * Finds a draw that the account locked with another list from the same table. Today's list would be refused under that
+ * draw's name, and be drawn again without one.
+ *
+ * @param current The draw's dry run, and `others` the same with each other list.
+ */
+export async function findLockedList(
   client: MarketClient,
-  pkg: Package,
+  current: Package,
+  others: readonly Package[],
   draw: Pick<DrawSeedParameters, "name" | "label">,
-): Promise<boolean> {
-  return (await isLockedAs(client, pkg, draw)) || (await findLockedPackage(client, pkg, draw)) !== undefined;
+): Promise<Package | undefined> {
+  for (const pkg of others) {
+    if (toFixedDraw(pkg, []).list === toFixedDraw(current, []).list) continue;
+    if ((await isLockedAs(client, pkg, draw)) || (await findLockedPackage(client, pkg, draw))) return pkg;
+  }
+  return undefined;
 }
 
 /** Whether the account locked a draw with this list and program. */

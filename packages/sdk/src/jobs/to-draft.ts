@@ -19,8 +19,8 @@ export type ProgramIdentities = {
   readonly loadHash: string | undefined;
   /** The script on the Python that it doesn't start on now, for a batch that began there. */
   readonly loadOnOtherPython: () => Promise<Package | undefined>;
-  /** A draw with the unused columns of its list, which may have been locked with them. */
-  readonly wholeList: Package | undefined;
+  /** A draw with each other list that its table may have been locked as. */
+  readonly loadOtherLists: (() => Promise<readonly Package[]>) | undefined;
   readonly isUnmodified: (pkg: Package) => boolean;
 };
 

@@ -22,7 +22,7 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
   const hashBefore = source.project ? undefined : await hashSource(source, options);
   const { prompts, answers } = recordAnswers(options);
-  const { superseded, wholeList, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
+  const { superseded, loadOtherLists, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
 
   // A file can change at any time, and mustn't get the run of its other content. A project's are read only once.
   const sourceHash = fileHashes === undefined ? hashBefore : hashWithFiles(source, fileHashes);
@@ -47,7 +47,7 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
     inputsHash,
     loadHash,
     loadOnOtherPython,
-    wholeList,
+    loadOtherLists,
     isUnmodified: (other) => hashPackage(other) === packageHash,
   });
   return pkg;

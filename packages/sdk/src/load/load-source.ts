@@ -9,7 +9,7 @@ import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./t
 
 type Loaded = LoadedProgram & {
   readonly superseded?: Package | undefined;
-  readonly wholeList?: LoadedProgram | undefined;
+  readonly loadOtherLists?: (() => Promise<readonly LoadedProgram[]>) | undefined;
   /** Of a project: each file that its package was made of. */
   readonly fileHashes?: readonly (readonly string[])[];
 };

@@ -22,9 +22,11 @@ import {
 } from "@quorate/tables/internal";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { getFormatOptions } from "../tables/record.ts";
+import { unlessRefused } from "../tables/unless-refused.ts";
 import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
 import { listBallotWarnings, listCountWarnings } from "./ballot-warnings.ts";
+import { type LockedReading, listLockedReadings, withoutUnmatched } from "./locked-readings.ts";
 import { listMappingWarnings, listRulesWarnings } from "./mapping-warnings.ts";
 import { checkSavedEncoding } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
@@ -39,8 +41,8 @@ const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
     : new FatalError("USAGE_FILE", message, options);
 
 export type LoadedReady = LoadedProgram & {
-  /** A draw's dry run with the list's file as it is, if only unused columns keep that from being sent. */
-  readonly wholeList?: LoadedProgram | undefined;
+  /** A draw's dry run with each other list that its table may have been locked as. */
+  readonly loadOtherLists?: (() => Promise<readonly LoadedProgram[]>) | undefined;
 };
 
 /**
@@ -56,25 +58,27 @@ export async function withPreparedTables(
     readonly data?: readonly string[];
     readonly table?: TableOptions | undefined;
     readonly fixed?: readonly string[];
+    readonly locked?: LockedReading;
   },
   context: LoadContext,
 ): Promise<LoadedReady> {
   const { ask, spelling } = context;
   requireSizes({ manifest, files }, program);
 
-  const { data = [], table = {}, fixed = [] } = source;
+  const { data = [], table = {}, fixed = [], locked } = source;
   const settings = settingsOf(manifest.args);
   const typed = { ...resolveTableOptions(table, spelling), settings };
   const extras = extraFiles(program, settings).map(({ file }) => file);
   // Somebody else's program could read the note, or have its random numbers changed by it.
   const hasNote = programOfHash(program.sha256) !== undefined;
   const isForRules = files.size === 1 && context.tasks === undefined;
+  const mayBeLocked = settings.from === PLACEHOLDERS.source && locked === undefined;
 
   const prepared = new Map<string, Uint8Array>();
   const notes = hasNote && isForRules ? [...listRulesWarnings(typed, takesCandidates(program))] : [];
   const tables: FileReport[] = [];
   const read: PreparedFile[] = [];
-  let whole: PreparedFile | undefined;
+  const lockedReadings: LockedReading[] = [];
   let added: Readonly<Record<string, string>> = {};
   for (const [name, bytes] of files) {
     const isTable = name !== manifest.program && program.columns.length > 0 && !fixed.includes(name);
@@ -98,8 +102,11 @@ export async function withPreparedTables(
       ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with ` +
         `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
-    const asking = { file, answers: isExtra ? { settings } : typed, ask, spelling, refuse, advice };
-    const { warnings, uncut, ...result } = await readForProgram(bytes, program, asking, context);
+    const answers = isExtra ? { settings } : (locked?.answers ?? typed);
+    const asking = { file, answers, ask, spelling, refuse, advice };
+    const reading = await readForProgram(bytes, program, asking, { ...context, locked });
+    if (mayBeLocked) lockedReadings.push(...listLockedReadings(reading, typed));
+    const { warnings, cells: _cells, hidesColumns: _hidesColumns, ...result } = reading;
 
     const { input, options } = result;
     const { isCopy, report } = input;
@@ -108,7 +115,6 @@ export async function withPreparedTables(
     prepared.set(own, input.bytes);
     const preparedFile = { file: own, original: bytes, ...result };
     read.push(preparedFile);
-    if (uncut !== undefined) whole = { ...preparedFile, input: uncut };
 
     const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
     const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
@@ -131,14 +137,14 @@ export async function withPreparedTables(
   };
   const isRecorded = hasNote && (read.length > 0 || isForRules);
   const loaded = isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
-  if (whole === undefined || read.length > 1 || settings.from !== PLACEHOLDERS.source) return loaded;
+  if (lockedReadings.length === 0 || read.length > 1) return loaded;
 
-  const wholeList = {
-    manifest: pkg.manifest,
-    files: new Map(prepared).set(whole.file, whole.input.bytes),
-    tables: tables.map((report) => ({ ...report, isCopy: false })),
-  };
-  return { ...loaded, wholeList: withDataNote(wholeList, hasNote ? encodeTableRecord(typed, [whole]) : undefined) };
+  const silent = { ...context, ask: undefined, confirmMapping: undefined };
+  const loadAs = (reading: LockedReading): Promise<LoadedProgram | undefined> =>
+    unlessRefused(() => withPreparedTables({ manifest, files }, program, { ...source, locked: reading }, silent));
+  const loadOtherLists = async (): Promise<readonly LoadedProgram[]> =>
+    (await Promise.all(lockedReadings.map(loadAs))).filter((other) => other !== undefined);
+  return { ...loaded, loadOtherLists };
 }
 
 /** Settles a file's format, then its mapping, and then the numbers and dates in the columns that count. */
@@ -146,11 +152,12 @@ async function readForProgram(
   bytes: Uint8Array,
   program: Program,
   asking: AmbiguityOptions & { readonly answers: PrepareOptions },
-  { confirmMapping: confirm }: LoadContext,
+  { confirmMapping: confirm, locked }: LoadContext & { readonly locked: LockedReading | undefined },
 ): Promise<
   Omit<PreparedFile, "file" | "original"> & {
     readonly warnings: readonly string[];
-    readonly uncut?: PreparedFile["input"] | undefined;
+    readonly cells: Cells;
+    readonly hidesColumns: boolean;
   }
 > {
   const {
@@ -170,11 +177,12 @@ async function readForProgram(
 
   const { input, options, cells } = await resolveAmbiguities(asking, async (answers) => {
     const given = { ...answers, name };
-    const cells = await readCells(bytes, {
+    const read = await readCells(bytes, {
       ...given,
       encoding: given.encoding ?? (applies ? saved : undefined),
       expected,
     });
+    const cells = locked === undefined ? read : withoutUnmatched(read, locked);
 
     if (confirm !== undefined && mapping === undefined) {
       const settled = tryWithoutMapping(cells, program, given);
@@ -187,7 +195,7 @@ async function readForProgram(
   });
   if (input === undefined) throw new Error("An unambiguous table always has an input.");
 
-  const hidesColumns = hasSpareColumns(input) && !mayUseWholeFile(program, settings);
+  const hidesColumns = hasSpareColumns(input) && locked === undefined && !mayUseWholeFile(program, settings);
   const hidesFilter = !input.isCopy && Object.values(mapping?.where ?? {}).some((filter) => filter.public === false);
   const copy =
     hidesColumns || hidesFilter ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
@@ -203,7 +211,8 @@ async function readForProgram(
   const recorded = isAnswered ? withoutTotalLine(options, line) : options;
   return {
     input: copy ?? input,
-    uncut: hidesColumns && !hidesFilter ? input : undefined,
+    cells,
+    hidesColumns,
     options: recorded,
     hasOtherEncoding: !applies && options.encoding === undefined,
     warnings,

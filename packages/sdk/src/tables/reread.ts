@@ -1,6 +1,6 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
-import { canonicalJson, equalBytes, isQuorateError } from "@quorate/core/internal";
+import { canonicalJson, equalBytes } from "@quorate/core/internal";
 import { nameKey, nativeFormat, type Program } from "@quorate/programs";
 import {
   type Cells,
@@ -18,6 +18,7 @@ import { sha256 } from "viem";
 import { listPickingFilters } from "./left-out.ts";
 import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";
+import { unlessRefused } from "./unless-refused.ts";
 import { type PreparedFile, toChoices } from "./write-record.ts";
 
 /** A data file of a job that ran a ready program. */
@@ -212,13 +213,4 @@ async function readTable(
 ): Promise<Cells> {
   requireTableSize(bytes, program);
   return await readCells(bytes, { ...options, expected: { ...expectTable(program, settings), hasStarredTotals } });
-}
-
-async function unlessRefused<T>(read: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await read();
-  } catch (error) {
-    if (!isQuorateError(error)) throw error;
-    return undefined;
-  }
 }

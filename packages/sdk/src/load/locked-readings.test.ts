@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fromUtf8, type Package, readDataNote } from "@quorate/core/internal";
+import { getIdentities } from "../jobs/to-draft.ts";
+import { loadProgram } from "./load-program.ts";
+import type { ProgramSource } from "./types.ts";
+
+const MAPPING = { version: 1, columns: { name: "name", tickets: "tickets" }, ignore: [] } as const;
+const PAID = "name,Status\nAda,Paid in full\nBen,Paid  in full\nCy,Refunded\nDev,Paid in full\n";
+const ONLY_PAID = { where: { Status: "Paid in full" } };
+
+const getList = ({ files }: Package): string => fromUtf8(files.get("list.csv") ?? assert.fail());
+
+async function load(text: string, source: Partial<ProgramSource> = {}) {
+  const pkg = await loadProgram(
+    { program: "draw", files: { "list.csv": text }, ...source },
+    { rehearse: true, ask: async (_file, { readings }) => readings[0]?.value ?? assert.fail() },
+  );
+  return { pkg, others: (await getIdentities(pkg)?.loadOtherLists?.()) ?? [] };
+}
+
+/** Each `locked` is the list that 0.4.0 made of that file. */
+const STORED = {
+  "unused columns": {
+    text: "name,email\nAda,a@example.org\nBen,b@example.org\n",
+    table: {},
+    locked: "name,email\nAda,a@example.org\nBen,b@example.org\n",
+  },
+  "a filter that missed a doubled space": { text: PAID, table: ONLY_PAID, locked: "name\nAda\nDev\n" },
+  "a mapping's encoding that the file doesn't have": {
+    text: "name,tickets\nAda,1\nBén,2\n",
+    table: { mapping: { ...MAPPING, encoding: "windows-1252" } },
+    locked: "name,tickets\nAda,1\nBÃ©n,2\n",
+  },
+  "a mapping's decimal mark that the file doesn't have": {
+    text: "name,tickets\nAda,2.000\nBen,5.000\n",
+    table: { mapping: { ...MAPPING, decimal: "," } },
+    locked: "name,tickets\nAda,2000\nBen,5000\n",
+  },
+  "a masked name that was left out as a total": {
+    text: "name,tickets\nAda,2\nBen,5\n***,1\nDev,3\n",
+    table: {},
+    locked: "name,tickets\nAda,2\nBen,5\nDev,3\n",
+  },
+} as const;
+
+for (const [name, { text, table, locked }] of Object.entries(STORED)) {
+  test(`a draw's list can be made again as it was locked, with ${name}`, async () => {
+    const { pkg, others } = await load(text, { table });
+
+    assert.notEqual(getList(pkg), locked);
+    assert.deepEqual(others.map(getList), [locked]);
+  });
+}
+
+test("the record of such a list counts the rows that it lacks", async () => {
+  const { others } = await load(PAID, { table: ONLY_PAID });
+
+  assert.match(readDataNote(others[0] ?? assert.fail()) ?? "", /"rows":2,"leftOut":2,"reasons":\{"filtered":2\}/);
+});
+
+test("a plain list, and a draw that has its seed, have no other list", async () => {
+  const settings = { seed: "1".repeat(64), from: "dice" };
+
+  assert.deepEqual((await load("name\nAda\nBen\n")).others, []);
+  assert.deepEqual((await load(PAID, { table: ONLY_PAID, settings })).others, []);
+});
