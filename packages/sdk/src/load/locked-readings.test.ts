@@ -14,7 +14,7 @@ const getList = ({ files }: Package): string => fromUtf8(files.get("list.csv") ?
 async function load(text: string, source: Partial<ProgramSource> = {}) {
   const pkg = await loadProgram(
     { program: "draw", files: { "list.csv": text }, ...source },
-    { rehearse: true, ask: async (_file, { readings }) => readings[0]?.value ?? assert.fail() },
+    { rehearse: true, ask: async (_file, { option }) => (option === "lines" ? "keep" : ".") },
   );
   return { pkg, others: (await getIdentities(pkg)?.loadOtherLists?.()) ?? [] };
 }
@@ -42,6 +42,16 @@ const STORED = {
     table: {},
     locked: "name,tickets\nAda,2\nBen,5\nDev,3\n",
   },
+  "a masked name that is kept today, but wasn't asked about": {
+    text: "name,tickets\nAda,3\n***,3\nCy,3\n",
+    table: {},
+    locked: "name,tickets\nAda,3\nCy,3\n",
+  },
+  "a masked name after an amount": {
+    text: "Paid,name,tickets\n5 EUR,Ada,2\n5 EUR,***,1\n5 EUR,Cy,3\n",
+    table: {},
+    locked: "name,tickets\nAda,2\nCy,3\n",
+  },
 } as const;
 
 for (const [name, { text, table, locked }] of Object.entries(STORED)) {
@@ -49,7 +59,7 @@ for (const [name, { text, table, locked }] of Object.entries(STORED)) {
     const { pkg, others } = await load(text, { table });
 
     assert.notEqual(getList(pkg), locked);
-    assert.deepEqual(others.map(getList), [locked]);
+    assert.partialDeepStrictEqual(others.map(getList), [locked]);
   });
 }
 
@@ -57,6 +67,16 @@ test("the record of such a list counts the rows that it lacks", async () => {
   const { others } = await load(PAID, { table: ONLY_PAID });
 
   assert.match(readDataNote(others[0] ?? assert.fail()) ?? "", /"rows":2,"leftOut":2,"reasons":\{"filtered":2\}/);
+});
+
+test("a filter stays private in a list that lacks most of its rows", async () => {
+  const groups = ["On leave", "On  leave", "On  leave", "Sick", "Sick", "Sick", "Fired", "Fired"];
+  const text = `name,Group\n${["Ada", "Ben", "Cy", "Dev", "Ed", "Fay", "Gus", "Hal"].map((name, n) => `${name},${groups[n]}\n`).join("")}`;
+  const { others } = await load(text, { table: { where: { Group: "On leave" } } });
+  const note = readDataNote(others[0] ?? assert.fail()) ?? "";
+
+  assert.match(note, /privateFilters/);
+  assert.doesNotMatch(note, /leave|skipHashes/);
 });
 
 test("a plain list, and a draw that has its seed, have no other list", async () => {

@@ -1,13 +1,20 @@
 // A draw's lock has only the hash of its list, so finishing it takes the same list again. These are the other readings
 // of a table that a stored lock may be of. One is only used if the lock has its hash.
+import { FatalError } from "@quorate/core";
 import { type Cells, LEFT_OUT_REASONS, type PrepareOptions, type RawRow } from "@quorate/tables/internal";
 import type { PreparedFile } from "../tables/write-record.ts";
+import type { AskAboutTable } from "./types.ts";
 
 /** Another way to read a draw's table. It doesn't hide unused columns. */
 export type LockedReading = {
   readonly answers: PrepareOptions;
   /** The lines that it filters out, although they pass the filters. */
   readonly unmatched: ReadonlySet<number>;
+  /** Those of the whole table. Fewer rows could make a private filter pass for a public one. */
+  readonly privateFilters: PreparedFile["input"]["privateFilters"];
+  /** Takes any row whose label is only asterisks for a total. */
+  readonly hasStarredTotals?: true;
+  readonly ask?: AskAboutTable;
 };
 
 /** A table as it's read today. */
@@ -20,7 +27,7 @@ type Reading = Pick<PreparedFile, "options" | "input" | "hasOtherEncoding"> & {
 /** @param typed The options that the table came with, before any question was answered. */
 export function listLockedReadings(reading: Reading, typed: PrepareOptions): readonly LockedReading[] {
   const { options, input, cells, hasOtherEncoding, hidesColumns } = reading;
-  const { mapping, skipLines = [] } = options;
+  const { mapping } = options;
 
   // A mapping's answers apply, however the file was saved.
   const encoding = typed.encoding ?? mapping?.encoding ?? options.encoding;
@@ -31,13 +38,24 @@ export function listLockedReadings(reading: Reading, typed: PrepareOptions): rea
   const counted = cells.rows.filter(({ line }) => !leftOut.has(line));
   const unmatched = new Set(listInexactMatches(reading, counted).map(({ line }) => line));
 
+  const plain = { answers, unmatched, privateFilters: input.privateFilters };
   const mayDiffer = hidesColumns || hasOtherEncoding || mapping?.decimal !== undefined || unmatched.size > 0;
-  const readings = mayDiffer ? [{ answers, unmatched }] : [];
+  const hasAsterisks = cells.rows.some((row) => row.cells.some((cell) => /^\*+$/.test(cell.trim())));
 
-  const starred = cells.rows.filter(isStarred).map(({ line }) => line);
-  if (starred.length === 0) return readings;
-  return [...readings, { answers: { ...answers, skipLines: [...skipLines, ...starred] }, unmatched }];
+  return [...(mayDiffer ? [plain] : []), ...(hasAsterisks ? listStarredReadings(plain, typed) : [])];
 }
+
+/** The lock's questions about such lines may have been the same as today's, none, or more. */
+function listStarredReadings(plain: LockedReading, { keepLines, skipLines }: PrepareOptions): readonly LockedReading[] {
+  const starred = { ...plain, hasStarredTotals: true } as const;
+  const unasked = { ...starred, answers: { ...plain.answers, keepLines, skipLines } };
+  return [starred, unasked, { ...starred, ask: skipLine }];
+}
+
+const skipLine: AskAboutTable = async (file, { option }) => {
+  if (option === "lines") return "skip";
+  throw new FatalError("TABLE_UNREADABLE", `${file} has an open question.`);
+};
 
 /** Leaves a reading's unmatched rows out, and reports them as filtered. */
 export function withoutUnmatched(cells: Cells, { unmatched }: LockedReading): Cells {
@@ -56,9 +74,4 @@ function listInexactMatches({ cells: { columns }, input }: Reading, rows: readon
     kept: new Set(keep.map((value) => toKey(value))),
   }));
   return rows.filter(({ cells }) => filters.some(({ place, kept }) => !kept.has(toKey(cells[place]))));
-}
-
-/** Whether a row's first text is only asterisks, as that of a total can be. */
-function isStarred({ cells }: RawRow): boolean {
-  return /^\*+$/.test(cells.find((cell) => /[\p{L}*]/u.test(cell))?.trim() ?? "");
 }

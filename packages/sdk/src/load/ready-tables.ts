@@ -139,9 +139,12 @@ export async function withPreparedTables(
   const loaded = isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
   if (lockedReadings.length === 0 || read.length > 1) return loaded;
 
-  const silent = { ...context, ask: undefined, confirmMapping: undefined };
-  const loadAs = (reading: LockedReading): Promise<LoadedProgram | undefined> =>
-    unlessRefused(() => withPreparedTables({ manifest, files }, program, { ...source, locked: reading }, silent));
+  const loadAs = (reading: LockedReading): Promise<LoadedProgram | undefined> => {
+    const silent = { ...context, ask: reading.ask, confirmMapping: undefined };
+    return unlessRefused(() =>
+      withPreparedTables({ manifest, files }, program, { ...source, locked: reading }, silent),
+    );
+  };
   const loadOtherLists = async (): Promise<readonly LoadedProgram[]> =>
     (await Promise.all(lockedReadings.map(loadAs))).filter((other) => other !== undefined);
   return { ...loaded, loadOtherLists };
@@ -173,6 +176,7 @@ async function readForProgram(
   const expected = {
     ...expectTable(program, settings),
     canAsk: asking.ask !== undefined,
+    hasStarredTotals: locked?.hasStarredTotals,
   };
 
   const { input, options, cells } = await resolveAmbiguities(asking, async (answers) => {
@@ -210,7 +214,7 @@ async function readForProgram(
   const isAnswered = isSum && !asking.answers.skipLines?.some((typed) => typed === line);
   const recorded = isAnswered ? withoutTotalLine(options, line) : options;
   return {
-    input: copy ?? input,
+    input: { ...(copy ?? input), ...(locked && { privateFilters: locked.privateFilters }) },
     cells,
     hidesColumns,
     options: recorded,
