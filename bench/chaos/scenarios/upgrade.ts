@@ -14,7 +14,7 @@ import { fromSources, installVersion, type Version } from "../upgrade/versions.t
 export async function run({ isSmoke, say }: ScenarioOptions): Promise<void> {
   using projects = mkdtempDisposableSync(join(tmpdir(), "quorate-upgrade-"));
   const prepare = async (name: "released" | "today"): Promise<Version> => {
-    if (isSmoke) return fromSources(name);
+    if (isSmoke) return await fromSources(name);
     say(`Building and installing: ${name}`);
     return await installVersion(name, join(projects.path, name));
   };

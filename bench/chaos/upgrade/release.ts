@@ -1,8 +1,10 @@
 // Takes the last release from the git history. No other test runs an earlier version.
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { join, relative } from "node:path";
-import { packageNames, root } from "../../../scripts/lib/workspace.ts";
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { buildOnce } from "../../../test/integration/pack/packed.ts";
 
 /** The release that users upgrade from, and the Node.js that its providers need. */
 export const LAST_RELEASE = { version: "0.6.0", commit: "b11844bdd", node: "24.24.0" } as const;
@@ -22,40 +24,19 @@ export function extractRelease(folder: string): void {
   rmSync(archive);
 }
 
-/** Makes the release's packages import each other. Node finds the other dependencies further up, in the checkout. */
-function linkPackages(folder: string): void {
-  const scope = join(folder, "node_modules", "@quorate");
-  mkdirSync(scope, { recursive: true });
-
-  for (const name of packageNames(folder)) {
-    const sources = join(folder, "packages", name);
-    symlinkSync(relative(scope, sources), join(scope, name));
-
-    const unhoisted = join(root, "packages", name, "node_modules");
-    if (existsSync(unhoisted)) symlinkSync(relative(sources, unhoisted), join(sources, "node_modules"));
-  }
-}
-
 /**
- * Returns a folder in `.cache` with the release's sources, which run with this checkout's dependencies.
+ * Returns a folder in `.cache` with the release's sources, and the dependencies of its own lockfile.
  *
  * @throws Error if the git history lacks the release.
  */
-export function checkOutRelease(): string {
-  const releases = join(root, ".cache", "releases");
-  const folder = join(releases, LAST_RELEASE.commit);
-  if (existsSync(folder)) return folder;
+export async function checkOutRelease(): Promise<string> {
+  const checkOut = async (folder: string): Promise<void> => {
+    mkdirSync(folder, { recursive: true });
+    extractRelease(folder);
 
-  mkdirSync(releases, { recursive: true });
-  const draft = mkdtempSync(`${folder}-`);
-  try {
-    extractRelease(draft);
-    linkPackages(draft);
-    renameSync(draft, folder);
-  } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
-    // Another process may have been faster.
-    if (!existsSync(folder)) throw error;
-  }
-  return folder;
+    const setup = pathToFileURL(join(folder, "scripts/setup/install.mjs")).href;
+    const { ensureInstalled } = await import(setup);
+    await ensureInstalled(folder, "product", console.error);
+  };
+  return await buildOnce("release", checkOut, LAST_RELEASE.commit);
 }

@@ -19,9 +19,9 @@ export type Version = {
 
 const REQUESTER = join(import.meta.dirname, "requester-process.ts");
 
-/** Runs a version's sources with this checkout's dependencies and Node.js. */
-export function fromSources(version: "released" | "today"): Version {
-  const folder = version === "today" ? root : checkOutRelease();
+/** Runs a version's sources, each with its own dependencies. Its SDK runs on this Node.js. */
+export async function fromSources(version: "released" | "today"): Promise<Version> {
+  const folder = version === "today" ? root : await checkOutRelease();
   return {
     command: join(folder, "scripts/quorate.ts"),
     requester: [process.execPath, REQUESTER, join(folder, "packages/sdk/src/node.ts")],
