@@ -480,6 +480,7 @@ const LOCKED_DRAWS = {
   "its whole file": {
     source: { files: { "guests.csv": "name,email\nAda,a@example.org\nBen,b@example.org\n" } },
     list: "b965142bada22efa90115b5d29859db49279320b2b2babf54affe43e2cf68a90",
+    warning: /finished with that list.*the whole file, with "email"\. To use/,
   },
   "fewer rows": {
     source: {
@@ -487,11 +488,12 @@ const LOCKED_DRAWS = {
       table: { where: { Status: "Paid in full" } },
     },
     list: "9a3b995a8d9dccf8fe2accc46c0e330f6d41b096fa267590afdabe2a4d1db666",
+    warning: /2 counted \+ 2 left out.*lines 3-4 left out by the filter\. It lacks rows/,
   },
 };
 const LOCKED_PROGRAM = "ca961714afbeafffe01f85da0c90d5eac162b840da747e8fd5a51f59c1cac730";
 
-for (const [title, { source, list }] of Object.entries(LOCKED_DRAWS)) {
+for (const [title, { source, list, warning }] of Object.entries(LOCKED_DRAWS)) {
   for (const name of [undefined, `Prize for ${title}`]) {
     it(`finishes a draw that was locked with ${title}, ${name ? "with" : "without"} a name`, async (t) => {
       const { quorate } = await setUp(t);
@@ -507,7 +509,7 @@ for (const [title, { source, list }] of Object.entries(LOCKED_DRAWS)) {
       const job = { ...script, ...source, program: "draw", draw: { ...draw, confirm } };
       const { text, warnings } = await quorate.runJob(job);
       assert.partialDeepStrictEqual(JSON.parse(text), { listHash: list, seed: seed.slice(2) });
-      assert.match(warnings.join(), /locked when its table was read differently/);
+      assert.match(warnings.join(), warning);
     });
   }
 }

@@ -34,10 +34,6 @@ export type Job = WithFrontEnd<JobRequest>;
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
 
-const LOCKED_OTHERWISE =
-  "This draw was locked when its table was read differently, so it's finished with that list, and not with the one " +
-  "that a preview shows. That list may have unused columns, fewer rows or other spellings.";
-
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
 export async function toJobDraft(
   call: Call,
@@ -57,8 +53,8 @@ export async function toJobDraft(
 
   const others = draw && (await getIdentities(current)?.loadOtherLists?.());
   const other = draw && others && (await findLockedList(getDrawer(client, draw), current, others, draw));
-  if (other !== undefined) call.warn(LOCKED_OTHERWISE);
   const pkg: LoadedProgram = { ...current, ...other };
+  if (other !== undefined) call.warn(describeLockedList(pkg, current));
 
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
@@ -141,4 +137,17 @@ function requireDrawOption({ program, draw }: Job, { isRehearsal }: LoadedProgra
           "That locks the list on chain, for good. Nothing was locked or paid."
       : "draw is for a draw without a seed. Leave out either it, or the settings seed and from.",
   );
+}
+
+/** Says what a stored lock makes the job send and count, where today's reading of its table wouldn't. */
+function describeLockedList(locked: LoadedProgram, current: LoadedProgram): string {
+  const sentences = describeTables(locked).flatMap(({ file, description, isCopy, unused, rows }) => [
+    `This draw was locked when an earlier release read ${file} differently, so it's finished with that list: ${description}.`,
+    !isCopy &&
+      unused.length > 0 &&
+      `Providers, and any certificate that shows the data, get the whole file, with ${unused.map((name) => JSON.stringify(name)).join(", ")}.`,
+    rows < (current.tables?.[0]?.rows ?? 0) &&
+      "It lacks rows that count today, so a check with the original table won't be green, and may refuse it.",
+  ]);
+  return [...sentences.filter(Boolean), "To use today's list, announce a new draw under another name."].join(" ");
 }
