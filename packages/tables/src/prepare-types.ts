@@ -49,7 +49,7 @@ export type PreparedTable = {
     /** The rows that the filters leave out, by value. */
     readonly filtered?: readonly LeftOutRows[];
     /** What to send instead of the private filters. */
-    readonly privateFilters?: Readonly<Record<string, LineFilter>>;
+    readonly privateFilters?: Readonly<Record<string, LineFilter>> | undefined;
     /** The last line, if it's left out as a total. */
     readonly total?: FinalTotal | undefined;
     /** Only for a count that is told its candidates. */
