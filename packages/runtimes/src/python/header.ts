@@ -11,7 +11,12 @@ type Script = {
   readonly isProject?: boolean;
 };
 
-type Problem = { readonly warning: string; readonly isUnmetVersion?: true; readonly isTooOld?: boolean };
+type Problem = {
+  readonly warning: string;
+  readonly conflict: string;
+  readonly isUnmetVersion?: true;
+  readonly isTooOld?: boolean;
+};
 
 const OPENING = /^# \/\/\/ script *$/m;
 const BLOCK = /^# \/\/\/ script *\n((?:#(?: .*)?\n)*?)# \/\/\/ *$/m;
@@ -29,6 +34,11 @@ const MARKERS: ReadonlyMap<string, string> = new Map([
 /** Lists what a script's header asks for and the sandbox doesn't have. */
 export function findHeaderWarnings(script: Script): readonly string[] {
   return checkHeader(script).map(({ warning }) => warning);
+}
+
+/** Says why a Python doesn't meet a header. Packages that aren't built in don't count. */
+export function findHeaderConflicts(script: Pick<Script, "source" | "python" | "hasPandas">): readonly string[] {
+  return checkHeader({ ...script, fileNames: [], isProject: true }).map(({ conflict }) => conflict);
 }
 
 /** Lists the Pythons with the versions that a header asks for, oldest first. Packages that aren't built in don't count. */
@@ -50,13 +60,18 @@ export function choosePython(script: Pick<Script, "source" | "hasPandas">): Pyth
 function checkHeader(script: Script): readonly Problem[] {
   const source = script.source.replaceAll("\r\n", "\n");
   const block = BLOCK.exec(source)?.[1];
-  if (block === undefined) return OPENING.test(source) ? [{ warning: UNCLOSED_HEADER }] : [];
+  if (block === undefined)
+    return OPENING.test(source)
+      ? [{ warning: UNCLOSED_HEADER, conflict: "it isn't closed by # ///, or has a line without #" }]
+      : [];
 
   const toml = block.replace(/^#/gm, "").replace(new RegExp(`(${STRING.source})|#.*`, "g"), "$1");
   const [topLevel = ""] = toml.split(/^ *\[/m);
 
   const check = (key: string, findUnmet: (value: string) => readonly Problem[]): readonly Problem[] =>
-    readStrings(topLevel, key)?.flatMap(findUnmet) ?? [{ warning: describeUnreadableHeader(key) }];
+    readStrings(topLevel, key)?.flatMap(findUnmet) ?? [
+      { warning: describeUnreadableHeader(key), conflict: `${key} can't be read` },
+    ];
   return [
     ...check("requires-python", (specifier) => checkVersion("Python", script.python.version, specifier)),
     ...check("dependencies", (requirement) => checkDependency(script, requirement)),
@@ -75,7 +90,8 @@ function readStrings(toml: string, key: string): readonly string[] | undefined {
 
 function checkDependency({ python, fileNames, hasPandas, isProject }: Script, requirement: string): readonly Problem[] {
   const [, given, specifier = "", marker = ""] = REQUIREMENT.exec(requirement) ?? [];
-  if (given === undefined) return [{ warning: describeUnreadableHeader(requirement) }];
+  if (given === undefined)
+    return [{ warning: describeUnreadableHeader(requirement), conflict: `${requirement} can't be read` }];
   if (!mayApply(marker, python)) return [];
 
   const name = normalize(given);
@@ -86,16 +102,28 @@ function checkDependency({ python, fileNames, hasPandas, isProject }: Script, re
 
   const isSentAsSource = fileNames.some((file) => normalize(file.replace(/(\/.*)?\.py$/, "")) === name);
   // The interpreters have the time zone database.
-  return isProject || isSentAsSource || name === "tzdata" ? [] : [{ warning: describeMissingPackage(name) }];
+  return isProject || isSentAsSource || name === "tzdata"
+    ? []
+    : [{ warning: describeMissingPackage(name), conflict: name }];
 }
 
 function checkVersion(name: string, version: string, specifier: string): readonly Problem[] {
   const isMet = satisfies(version, specifier);
-  if (isMet === undefined) return [{ warning: describeUnreadableHeader(`${name} ${specifier}`) }];
+  if (isMet === undefined)
+    return [
+      { warning: describeUnreadableHeader(`${name} ${specifier}`), conflict: `${name} ${specifier} can't be read` },
+    ];
   if (isMet) return [];
 
   const warning = describeUnmetVersion(`${name} ${specifier}`, `${name} ${version}`);
-  return [{ warning, isUnmetVersion: true, isTooOld: needsNewer(version, specifier) }];
+  return [
+    {
+      warning,
+      conflict: `it asks for ${name} ${specifier}`,
+      isUnmetVersion: true,
+      isTooOld: needsNewer(version, specifier),
+    },
+  ];
 }
 
 /** False only for an environment marker that surely excludes the sandbox. */

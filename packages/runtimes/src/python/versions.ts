@@ -4,7 +4,7 @@ import type { Runtime } from "../runtime.ts";
 /** A version of Python. Each has a plain interpreter, and a larger one with numpy and pandas. */
 export type Python = {
   /** The value of the `runtime` option that chooses it. */
-  readonly name: string;
+  readonly name: "python-3.11" | "python-3.13";
   readonly version: string;
   /** A `requires-python` that chooses it. */
   readonly range: string;
