@@ -5,5 +5,4 @@ export * from "./index.ts";
 export { findOutputWarnings } from "./output-warnings.ts";
 export { choosePython } from "./python/choose-python.ts";
 export { describeVersions, explainScriptError } from "./python/explain-run.ts";
-export { type Fallback, findFallback } from "./python/fallback.ts";
 export { findScriptWarnings } from "./warnings.ts";

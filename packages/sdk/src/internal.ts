@@ -35,15 +35,8 @@ export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isContractAccount } from "./internal/wallets/is-contract-account.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
 export { canBatchCalls, getWalletCapabilities } from "./internal/wallets/wallet-capabilities.ts";
-export {
-  describeInterpreterChange,
-  type Fallback,
-  fitWithFallback,
-  getInterpreterToSave,
-  reuseRuns,
-  withSavedInterpreter,
-} from "./jobs/fallback.ts";
 export { type FittedRun, findExceededLimit, fitLimits, isSameLimits, withLimits } from "./jobs/fit-limits.ts";
+export { describeInterpreterChange, getNewerInterpreter, requireSavedInterpreter } from "./jobs/interpreter.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
 export { type JobSettings, openJobClient } from "./jobs/open-job-client.ts";
 export { getDrawSettings, lockDraw } from "./jobs/prepare/draw.ts";
@@ -59,9 +52,9 @@ export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
 export type { NameChoice } from "./legacy/loader/choose-file-names.ts";
+export { chooseFileNames } from "./legacy/loader/choose-file-names.ts";
 export { renameFiles, type SpacedNames } from "./legacy/loader/file-names.ts";
 export { guessSpacedNames } from "./legacy/loader/search-names.ts";
-export { tryScript } from "./legacy/loader/try-script.ts";
 export type { CheckedOrigin } from "./origins/check-origins.ts";
 export { type EventsRecipe, parseOriginRecipe, requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";

@@ -15,7 +15,7 @@ const VERDICT =
 const LINKS = /\/sdk\/src\/links\/[\w-]+\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
 const WARNINGS =
-  /\/runtimes\/src\/(index|internal|(python-|output-)?warnings|python\/(explain-run|fallback|header|wording))\.ts$/;
+  /\/runtimes\/src\/(index|internal|(python-|output-)?warnings|python\/(explain-run|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 

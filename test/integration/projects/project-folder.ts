@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import type { TestContext } from "node:test";
 import { encodePackage, readProgramResult } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { fitWithFallback } from "@quorate/sdk/internal";
+import { checkProjectRun } from "@quorate/sdk/internal/node";
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 
 /** Contents by path. A path that ends in a slash is a folder. */
@@ -52,8 +52,7 @@ export async function readSent(source: Source): Promise<string> {
 /** Runs a project as a job's preview does, with its check. */
 export async function preview(source: Source) {
   const pkg = await loadProject(source);
-  const work = { autoLimits: {}, fallback: undefined, isBatch: false };
-  const { result, warning } = await fitWithFallback(pkg, work, async () => ({ pkg, result: await runPackage(pkg) }));
+  const { result, warning } = checkProjectRun({ pkg, result: await runPackage(pkg) });
   if (result.kind === "report") throw new Error(result.detail);
 
   const { output, files } = readProgramResult(result.kind === "ok" ? result.output : new Uint8Array());

@@ -89,7 +89,7 @@ async function loadOrderProgram(
   const pkg = await loadPackage(path, chosen, context.home, false, { preview: false });
   for (const text of getPackageWarnings(pkg)) context.output.warn(text);
   // The program's ID mustn't depend on an input, so nothing falls back.
-  reportVersions({ pkg, warning: pkg.fallback?.warning }, context.output);
+  reportVersions({ pkg }, context.output);
 
   const { manifest, files } = withAbiHelpers(pkg);
   const large = (options.shared ?? []).map((name) => {

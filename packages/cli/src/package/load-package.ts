@@ -2,9 +2,8 @@ import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs/internal";
 import type { FetchedOrigin } from "@quorate/sdk";
-import { type Fallback, getAutoLimits } from "@quorate/sdk/internal";
+import { getAutoLimits } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/internal/jobs";
-import { loadFallback } from "@quorate/sdk/internal/node";
 import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
 import type { TableMapping } from "@quorate/tables/internal";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
@@ -17,11 +16,8 @@ import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project
 
 export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
-/** A program, and what the user left open: some limits, and maybe the interpreter. */
-export type LoadedPackage = LoadedProgram & {
-  readonly autoLimits: AutoLimits;
-  readonly fallback?: Fallback | undefined;
-};
+/** A program, and the limits that the user left open. */
+export type LoadedPackage = LoadedProgram & { readonly autoLimits: AutoLimits };
 
 /** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &
@@ -119,18 +115,16 @@ async function loadFile(
     mapping,
   };
   const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
-  const loading: LoadOptions & { readonly keepsInterpreter: true } = {
+  const loading: LoadOptions = {
     rehearse: mayRehearse,
     ...hooks,
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,
-    keepsInterpreter: true,
   };
 
   const pkg = await loadProgram(source, loading).catch((error: unknown) => {
     throw options.isAnnounced ? adviseForLink(error) : error;
   });
-  const fallback = await loadFallback(pkg, source.runtime, FLAG_SPELLING);
-  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits), fallback };
+  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
 }

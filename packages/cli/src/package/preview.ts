@@ -11,18 +11,21 @@ import { describeVersions } from "@quorate/runtimes/internal";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
 import {
-  type Fallback,
   type FitPackage,
   type FittedRun,
   findExceededLimit,
   fitLimits,
-  fitWithFallback,
   isSameLimits,
   requireOutput,
-  reuseRuns,
 } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/internal/jobs";
-import { findRunWarnings, previewOwn as preview, previewIsolated, withFileLines } from "@quorate/sdk/internal/node";
+import {
+  checkProjectRun,
+  findRunWarnings,
+  previewOwn as preview,
+  previewIsolated,
+  withFileLines,
+} from "@quorate/sdk/internal/node";
 import { hitLimit, measureLimits } from "@quorate/sdk/internal/steps";
 import type { LoadedProgram } from "@quorate/sdk/node";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
@@ -115,7 +118,7 @@ type GoodResult = Extract<RunResult, { kind: "ok" }>;
 type GoodRun = { readonly pkg: Package; readonly result: GoodResult };
 
 /** A package whose `autoLimits` may be raised. */
-type UnsizedPackage = Package & { readonly autoLimits: AutoLimits; readonly fallback?: Fallback | undefined };
+type UnsizedPackage = Package & { readonly autoLimits: AutoLimits };
 
 /**
  * Like {@link tryProgram}, and raises the limits that the user left open as far as the program needs.
@@ -158,16 +161,14 @@ export async function requireResult(
 }
 
 async function runWithAutoLimits(
-  { manifest, files, autoLimits, fallback, tables }: UnsizedPackage & Pick<LoadedProgram, "tables">,
+  { manifest, files, autoLimits, tables }: UnsizedPackage & Pick<LoadedProgram, "tables">,
   { signal, output }: PreviewContext,
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
-    fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
-      fitLimits(given, auto, {
-        run: reuseRuns(fallback, (pkg, headroom) => run(pkg, signal, undefined, headroom)),
-        onRaise,
-      }),
-    ),
+    fitLimits({ manifest, files }, autoLimits, {
+      run: (pkg, headroom) => run(pkg, signal, undefined, headroom),
+      onRaise,
+    }).then(checkProjectRun),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>
     output.progress(`it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`);
@@ -184,7 +185,7 @@ async function runWithAutoLimits(
   }
 }
 
-/** Names the versions that a script gets, with any warning about them. */
+/** Names the versions that a script gets, and gives the warning of its run. */
 export function reportVersions({ pkg, warning }: Omit<FittedRun, "result">, output: PreviewContext["output"]): void {
   const versions = describeVersions(pkg);
   if (versions !== undefined) output.step(`it runs on ${versions}`);

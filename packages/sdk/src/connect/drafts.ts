@@ -86,7 +86,7 @@ export async function toBatchDraft(
   const terms = parseTerms(context, request, "run");
   requireOriginBlocks(request.origins ?? [], "A batch");
 
-  const { pkg, autoLimits, fallback } = await loadWork(client, request, { ...call, rehearse: false });
+  const { pkg, autoLimits } = await loadWork(client, request, { ...call, rehearse: false });
   const tasks = request.tasks.map(({ args = [], ...task }) => ({ ...task, args }));
   if (frontEnd === undefined) checkTaskTables({ ...pkg, tasks }, request.table, warn);
 
@@ -97,9 +97,7 @@ export async function toBatchDraft(
     package: { manifest: pkg.manifest, files: pkg.files },
     tasks,
     autoLimits,
-    fallback,
     localRun,
-    loadOnOtherPython: getIdentities(pkg)?.loadOnOtherPython,
     warn,
     hooks: frontEnd ?? createWarningHooks(warn),
   };

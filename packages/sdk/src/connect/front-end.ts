@@ -9,7 +9,7 @@ import type { BatchRequest, JobRequest, SeriesRequest, WithTables } from "./job-
 import type { Notes } from "./run-notes.ts";
 
 /** A program with its data, and what its loader knows about it. */
-export type LoadedWork = Pick<JobDraft, "autoLimits" | "fallback" | "snapshot" | "localRun"> & {
+export type LoadedWork = Pick<JobDraft, "autoLimits" | "snapshot" | "localRun"> & {
   readonly pkg: LoadedProgram;
 };
 

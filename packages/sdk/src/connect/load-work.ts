@@ -7,9 +7,8 @@ import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import { hashSource } from "../load/hash-source.ts";
-import { loadFallback } from "../load/load-fallback.ts";
 import { loadProgram } from "../load/load-program.ts";
-import type { LoadContext, LoadedProgram } from "../load/types.ts";
+import type { LoadedProgram, LoadOptions } from "../load/types.ts";
 import { findGarbledTexts, findSandboxWarnings, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
@@ -35,8 +34,7 @@ export async function loadWork(
   if (frontEnd !== undefined) return frontEnd.load(request.program);
 
   const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning: warn }));
-  const options: Omit<LoadContext, "spelling"> = {
-    keepsInterpreter: true,
+  const options: LoadOptions = {
     rehearse,
     origins: fetched?.origins,
     preview: request.localRun !== false && ((trial) => runLocally(client, trial, signal)),
@@ -45,10 +43,7 @@ export async function loadWork(
   const pkg = await loadProgram(request, options);
   for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
 
-  const fallback = await loadFallback(pkg, request.runtime);
-  if (request.localRun === false && fallback?.warning !== undefined) warn(fallback.warning);
-
-  return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), fallback, snapshot: fetched?.snapshot };
+  return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };
 }
 
 /** Hashes a request's inputs without loading them. Saved runs depend on it. Undefined if they can't be read. */

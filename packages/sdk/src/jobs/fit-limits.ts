@@ -49,7 +49,7 @@ type Shortcut = FittedRun & {
 export type FittedRun = {
   readonly pkg: Package;
   readonly result: RunResult;
-  /** What a run on a second interpreter showed, or what a project's run didn't find. */
+  /** What a project's run didn't find. */
   readonly warning?: string | undefined;
 };
 

@@ -26,7 +26,7 @@ export async function repeatSession(
 ): Promise<JobSession> {
   await applyLaterCall(client, saved, draft, call);
 
-  const local = pkg && (await toLocalState(saved, draft, pkg));
+  const local = pkg && toLocalState(draft, pkg);
   const verify = call.verify ?? ((await needsLocalRun(client, saved, draft)) || undefined);
   return await resumeSession(client, saved, local ?? {}, { ...call, verify });
 }
@@ -59,17 +59,8 @@ export async function resumeSession(
   return createJobSession(client, { ...job, local }, { ...call, verify });
 }
 
-/** A run that its preview moved to another interpreter can only be checked on that one. */
-async function toLocalState(
-  { interpreter }: RunState,
-  { fallback, localRun }: JobCall,
-  pkg: Package,
-): Promise<LocalState> {
-  if (interpreter === undefined || interpreter === pkg.manifest.program)
-    return { package: pkg, result: typeof localRun === "object" ? localRun : undefined };
-
-  const moved = await fallback?.apply(pkg);
-  return moved?.manifest.program === interpreter ? { package: moved } : {};
+function toLocalState({ localRun }: JobCall, pkg: Package): LocalState {
+  return { package: pkg, result: typeof localRun === "object" ? localRun : undefined };
 }
 
 /** Whether this call asks for a local run that the call which paid went without. */

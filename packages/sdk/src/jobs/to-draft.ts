@@ -4,7 +4,6 @@ import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import type { BatchParameters } from "./batch/types.ts";
 import type { JobClient } from "./client.ts";
-import { getCarriedFallback } from "./fallback.ts";
 import { hashBatchCall, hashJobCall } from "./find/call-hash.ts";
 import { withLimits } from "./fit-limits.ts";
 import { BATCH_PARAMETERS, RUN_PARAMETERS } from "./option-names.ts";
@@ -17,8 +16,6 @@ export type ProgramIdentities = {
   readonly inputsHash: string | undefined;
   /** The same, with the loader's options. */
   readonly loadHash: string | undefined;
-  /** The script on the Python that it doesn't start on now, for a batch that began there. */
-  readonly loadOnOtherPython: () => Promise<Package | undefined>;
   /** A draw with each other list that its table may have been locked as. */
   readonly loadOtherLists: (() => Promise<readonly Package[]>) | undefined;
   readonly isUnmodified: (pkg: Package) => boolean;
@@ -57,7 +54,6 @@ export function toDraft(client: JobClient, parameters: RunParameters): PackagedD
   return {
     ...job,
     package: { ...pkg, ...toPackage(pkg) },
-    fallback: getCarriedFallback(pkg),
     callHash: hashJobCall(client, loadHash, job),
     getNotes: () => loadHash && NOTES_NOT_SAVED,
   };
@@ -70,8 +66,6 @@ export function toDraftBatch(client: JobClient, parameters: BatchParameters): Ba
 
   return {
     ...pickOptions(parameters, BATCH_PARAMETERS),
-    fallback: getCarriedFallback(pkg),
     callHash: hashBatchCall(client, identities?.loadHash, tasks),
-    loadOnOtherPython: identities?.loadOnOtherPython,
   };
 }

@@ -1,5 +1,5 @@
 // Takes a job from its call to a session of the engine: on its paid run if it has one, and otherwise on a new one.
-import { FatalError, RetryableError } from "@quorate/core";
+import { FatalError, type Package, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { toPackage } from "../internal/encode-files.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
@@ -12,10 +12,10 @@ import { isSavedId } from "./engine/identity.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
 import { loadState, saveState } from "./engine/saved-state.ts";
 import { getFirstJob, type RunState } from "./engine/state.ts";
-import { getInterpreterToSave, getMovedPackage } from "./fallback.ts";
-import { identifyDraft, identifyMoved } from "./find/find-job.ts";
+import { identifyDraft } from "./find/find-job.ts";
 import { savedIdUnknown, stopForUnhashedRuns } from "./find/unhashed-runs.ts";
 import { isSameLimits } from "./fit-limits.ts";
+import { getNewerInterpreter } from "./interpreter.ts";
 import { adoptJob, createJobSession, type JobSession } from "./job-session.ts";
 import { withLockedSeed, withSeed } from "./prepare/draw.ts";
 import { type Preparation, prepareRun } from "./prepare/prepare-run.ts";
@@ -119,9 +119,10 @@ async function continuePaid(
   const run = await bindToCall(client, saved, job);
 
   if (draft !== undefined && !isChanged && !isPreviousVersion) {
-    const isOwn = saved.callHash !== undefined && saved.callHash === draft.callHash;
-    if (!isOwn) requireSameInterpreter(run, draft);
-    return await repeatSession(client, run, { draft, pkg }, call);
+    if (hasInterpreter(run, draft.package)) return await repeatSession(client, run, { draft, pkg }, call);
+
+    const isOwn = saved.callHash === undefined || saved.callHash === draft.callHash;
+    if (!isOwn) throw interpreterChanged(run, draft);
   }
 
   // Data that can't be fetched right now needn't have changed.
@@ -170,19 +171,8 @@ async function withNewRun<T>(
 
   const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
   const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
-  const movedPackage = getMovedPackage(pkg, plan.pkg);
-  const moved = movedPackage && { ...draft, package: movedPackage, callHash: undefined };
-
-  // A call that chose this interpreter may have paid already.
-  const other = moved && id === undefined ? await claimJobRun(client, moved, signal) : undefined;
-  try {
-    if (other?.isPaid) return await use(await repeatSession(client, other.run, { draft, pkg: movedPackage }, call));
-  } finally {
-    await other?.unlock?.();
-  }
-
   const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
-  const prepared = isRaised || moved !== undefined ? await context.makePackage(plan.pkg) : draft.prepared;
+  const prepared = isRaised ? await context.makePackage(plan.pkg) : draft.prepared;
 
   if (saved !== undefined && status !== undefined) {
     // It may have been canceled during the preparation.
@@ -191,16 +181,12 @@ async function withNewRun<T>(
   }
 
   const terms = resolveRunTerms({ ...draft, options: plan.options });
-  const staysMoved = saved?.moved !== undefined && saved.interpreter === pkg.manifest.program;
-  const hasMoved = moved !== undefined || staysMoved;
-  const interpreter = hasMoved ? plan.pkg.manifest.program : getInterpreterToSave(pkg, plan.pkg);
   const state: RunState = {
     version: 2,
     key,
     fingerprint: identifyDraft(client, draft).fingerprints[0],
     callHash,
-    interpreter,
-    moved: hasMoved ? identifyMoved(client, moved ?? draft) : undefined,
+    interpreter: getNewerInterpreter(pkg),
     createdAt: context.clock.now(),
     secondPanel: terms.secondPanel,
     maxTotal: terms.maxTotal,
@@ -220,14 +206,17 @@ async function withNewRun<T>(
   return await use(createJobSession(client, job, call), plan.result);
 }
 
-/** A call that chooses the default Python loads the same package as one whose preview moved it to another. */
-function requireSameInterpreter(saved: RunState, { id, fallback, package: { manifest } }: PackagedDraft): void {
-  const { interpreter = manifest.program } = saved;
-  if (interpreter === manifest.program || fallback !== undefined) return;
+/** A run that has `moved` is saved under the package that it was loaded as, and not the one that it paid for. */
+function hasInterpreter({ interpreter }: RunState, { manifest }: Package): boolean {
+  return interpreter === undefined || interpreter === manifest.program;
+}
 
+function interpreterChanged(saved: RunState, { id, package: { manifest } }: PackagedDraft): FatalError {
+  const { interpreter } = saved;
   const jobId = getFirstJob(saved);
-  if (id !== undefined) throw idReused(jobId, `the interpreter ${interpreter}`);
-  throw new FatalError(
+  if (id !== undefined) return idReused(jobId, `the interpreter ${interpreter}`);
+
+  return new FatalError(
     "USAGE_RUNTIME",
     `Job ${jobId} began on ${interpreter}, but this call asks for ${manifest.program}. Nothing more was paid. ` +
       "Finish it first, by repeating the call that began it.",

@@ -1,5 +1,3 @@
-import type { Package } from "@quorate/core";
-import { getNewerInterpreter } from "../jobs/fallback.ts";
 import { carryIdentities } from "../jobs/to-draft.ts";
 import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles } from "./hash-source.ts";
 import { makeProgram } from "./load-source.ts";
@@ -10,7 +8,7 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
  * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
  * endpoints that `origins` came from for the token's balances. It only runs a program to see how it spells a file name
- * with spaces, or if a script's header isn't met and it has a call that pandas 3 or numpy 2 removed. It never
+ * with spaces. It never
  * runs a `project`: `runJob` and `runBatch` check in their local run that it gets the files it looks for.
  *
  * Pass the program on as it is, or as a shallow copy. `runJob` and `runBatch` then find its run by its source, even
@@ -22,7 +20,7 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
   const hashBefore = source.project ? undefined : await hashSource(source, options);
   const { prompts, answers } = recordAnswers(options);
-  const { superseded, loadOtherLists, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
+  const { loadOtherLists, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
 
   // A file can change at any time, and mustn't get the run of its other content. A project's are read only once.
   const sourceHash = fileHashes === undefined ? hashBefore : hashWithFiles(source, fileHashes);
@@ -33,20 +31,10 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
   const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
   const loadHash = inputsHash && (await hashLoad(inputsHash, source, options));
 
-  const loadOnOtherPython = async (): Promise<Package | undefined> => {
-    const isChosenByHeader =
-      !source.project && !/\d/.test(source.runtime ?? "") && getNewerInterpreter(pkg) !== undefined;
-    if (superseded !== undefined || !isChosenByHeader) return superseded;
-
-    const other = await makeProgram({ ...source, runtime: "python-3.11" }, { ...options, preview: false });
-    return (await isSameSource()) ? other : undefined;
-  };
-
   const packageHash = hashPackage(pkg);
   carryIdentities(pkg, {
     inputsHash,
     loadHash,
-    loadOnOtherPython,
     loadOtherLists,
     isUnmodified: (other) => hashPackage(other) === packageHash,
   });

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { FatalError, type Package } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { loadCustom } from "../legacy/loader/index.ts";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
@@ -8,7 +8,6 @@ import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
 type Loaded = LoadedProgram & {
-  readonly superseded?: Package | undefined;
   readonly loadOtherLists?: (() => Promise<readonly LoadedProgram[]>) | undefined;
   /** Of a project: each file that its package was made of. */
   readonly fileHashes?: readonly (readonly string[])[];

@@ -115,8 +115,6 @@ export type LoadOptions = {
 /** What the steps of a load share. */
 export type LoadContext = LoadOptions & {
   readonly spelling: OptionSpelling;
-  /** Leaves a move to another Python to the job's preview, so that a run's identity doesn't depend on it. */
-  readonly keepsInterpreter?: boolean | undefined;
   /** For warnings about paths: the entry of a program that a front end bundled, or the program folder that it's from. */
   readonly local?: { readonly entry?: string; readonly folder?: string } | undefined;
 };

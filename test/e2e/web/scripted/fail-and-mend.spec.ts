@@ -9,7 +9,7 @@ import { expect, test } from "./fixtures.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
-const NEWER_SYNTAX = "type Row = dict\nprint(Row, 3 ** 13)";
+const NEWER_SYNTAX = '# /// script\n# requires-python = ">=3.13"\n# ///\ntype Row = dict\nprint(Row, 3 ** 13)';
 const TABLE = Buffer.from("Straße;Stand\r\nMühlweg;10,5\r\n", "latin1");
 
 const linkTo = (name: string, text: string): string => `#/request?code=${toDenseLinkPart({ name, text, args: "" })}`;
@@ -114,18 +114,17 @@ test("a script that needs the current Python is paid for on it, without download
   await open(linkTo("alias.py", NEWER_SYNTAX));
   await connect();
   await page.getByRole("button", { name: "Run it here" }).click();
-  await expect(page.getByText("The script fails on Python 3.11.2, so it runs on Python 3.13.5.")).toBeVisible();
-  await savePicture(page, "request-python-fallback");
+  await expect(page.getByText("Row 1594323").first()).toBeVisible();
 
   await reloadWhenSaved(page);
   await selectProviders(page);
   await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
   await expect(page.getByText("3 of 3 providers agreed").first()).toBeVisible();
   await expect(page.getByText("Row 1594323").first()).toBeVisible();
-  expect([...interpreters]).toStrictEqual(["python-3.11.2", "python-3.13.5"]);
+  expect([...interpreters]).toStrictEqual(["python-3.13.5"]);
 });
 
-test("undoing an edit doesn't bring back a preview whose Python is forgotten", async ({ visit }) => {
+test("undoing an edit doesn't bring back a preview that is forgotten", async ({ visit }) => {
   const { page, open, connect } = await visit({ wallet: "funded" });
   const replaceSource = async (text: string): Promise<void> => {
     await page.getByRole("textbox", { name: "Source of alias.py" }).press("ControlOrMeta+a");

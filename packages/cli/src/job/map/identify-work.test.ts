@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { getIdentities } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { loadProgram } from "@quorate/sdk/node";
 import { identifyWork } from "./identify-work.ts";
@@ -19,22 +18,4 @@ test("a folder's batch stays with its command after the loader has changed, and 
 
   for (const changes of [{ loadsAs: "print(2)", inputsHash: "other" }, { task: "Ben" }, { suffix: "/" }])
     assert.notEqual((await identifyWork(await toCommand(changes), saved, assert.fail)).work, saved.work);
-});
-
-test("a batch keeps its interpreter, although its script's header now chooses another", async () => {
-  const source = { program: "a.py", files: { "a.py": '# /// script\n# requires-python = ">=3.13"\n# ///\n' } };
-  const command = await toCommand({});
-  const older = await loadProgram({ ...source, runtime: "python-3.11" });
-  const begun = await identifyWork({ ...command, pkg: older, inputs: {} }, undefined, assert.fail);
-
-  const pkg = await loadProgram(source);
-  const inputs = getIdentities(pkg) ?? assert.fail();
-  assert.equal(pkg.manifest.program, "python-3.13.5.wasm");
-
-  const unmatched = await identifyWork({ ...command, pkg, inputs }, begun, assert.fail);
-  assert.notEqual(unmatched.work, begun.work);
-
-  const resumed = await identifyWork({ ...command, pkg, inputs, claimedCall: unmatched.call }, begun, () => {});
-  const again = await identifyWork({ ...command, pkg, inputs }, resumed, () => {});
-  for (const { work, kept } of [resumed, again]) assert.deepEqual([work, kept?.manifest], [begun.work, older.manifest]);
 });

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { encodePackage, type Package } from "@quorate/core";
-import { CHANGED_READING, type getIdentities, getKeptPackage, matchRuns } from "@quorate/sdk/internal/node";
+import { CHANGED_READING, type getIdentities, matchRuns } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { toHashedPackage } from "./hashed-package.ts";
 import type { MapState } from "./map-folder.ts";
@@ -17,21 +17,17 @@ type Command = {
   readonly claimedCall?: string | undefined;
 };
 
-/**
- * Identifies a command's batch. If the same command began the folder's batch, that keeps its hash.
- *
- * @returns With `kept`, the package for its remaining jobs, if it began on another interpreter.
- */
+/** Identifies a command's batch. If the same command began the folder's batch, that keeps its hash. */
 export async function identifyWork(
   { pkg, work, inputs, suffix, claimedCall }: Command,
-  saved: (Identity & Pick<MapState, "interpreter">) | undefined,
+  saved: Identity | undefined,
   warn: (message: string) => void,
-): Promise<Identity & { readonly kept?: Package }> {
+): Promise<Identity> {
   const call = inputs.inputsHash && hashWithTasks(inputs.inputsHash, work) + suffix;
   const identify = (each: Package): string => hashWork(each, work) + suffix;
   if (saved === undefined) return { work: identify(pkg), call };
 
-  const batch = { key: saved.work, interpreter: saved.interpreter };
+  const batch = { key: saved.work };
   const savedCall = saved.call ?? claimedCall;
   const { value: match } = await matchRuns(
     { callHash: call, package: pkg },
@@ -44,8 +40,7 @@ export async function identifyWork(
   if (match === undefined || match.isPreviousVersion) return { work: identify(pkg), call };
 
   if (match.isChanged) warn(CHANGED_READING);
-  const kept = await getKeptPackage(match, pkg, inputs.loadOnOtherPython);
-  return { work: saved.work, call, ...(kept && { kept }) };
+  return { work: saved.work, call };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */

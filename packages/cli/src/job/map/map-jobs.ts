@@ -7,12 +7,12 @@ import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core/internal";
 import type { MapTask } from "@quorate/sdk";
 import {
   describeInterpreterChange,
-  getInterpreterToSave,
+  getNewerInterpreter,
   isSameLimits,
   MAX_LABEL,
   type RunPlan,
+  requireSavedInterpreter,
   withLimits,
-  withSavedInterpreter,
 } from "@quorate/sdk/internal";
 import {
   type BatchOptions,
@@ -172,10 +172,10 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
   const { options, pkg, token, identity, wanted, isRetry } = map;
   const maxPerJob = options.perJob === undefined ? undefined : parseInteger(options.perJob, "--per-job", 1, MAX_TASKS);
   warnAboutRepeats(context, request.tasks as readonly MapTask[]);
-  if (options.preview === false) reportVersions({ pkg, warning: pkg.fallback?.warning }, context.output);
+  if (options.preview === false) reportVersions({ pkg }, context.output);
 
   return {
-    load: async () => ({ pkg, autoLimits: pkg.autoLimits, fallback: pkg.fallback }),
+    load: async () => ({ pkg, autoLimits: pkg.autoLimits }),
     batch: { fingerprint: identity.work, maxPerJob },
     async showTrial(tasks, run) {
       context.output.progress(`running ${pluralize(tasks, "task")} here first`);
@@ -195,7 +195,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
         ...identity,
         pricing: { price: String(plan.options.priceCeiling), isCapped },
         limits: isSameLimits(limits, pkg.manifest.limits) ? undefined : limits,
-        interpreter: getInterpreterToSave(pkg, plan.pkg),
+        interpreter: getNewerInterpreter(pkg),
         perJob: plan.perJob as number,
         jobs: new Map(),
         only: isRetry ? wanted : undefined,
@@ -211,12 +211,13 @@ function continueBatch({ pkg }: MapRun, saved: MapState): FrontEnd {
   const hasBegun = id === undefined || jobs.size > 0 || lost !== "0";
   const earlier = hasBegun ? { jobs: Object.fromEntries(jobs), leftOut, lost: BigInt(lost) } : undefined;
 
-  return { load: async () => ({ pkg: await applyPreview(pkg, saved) }), batch: { fingerprint, earlier } };
+  return { load: async () => ({ pkg: applyPreview(pkg, saved) }), batch: { fingerprint, earlier } };
 }
 
-/** A batch's package with the interpreter and the limits that its preview chose. */
-export async function applyPreview(pkg: MapRun["pkg"], { interpreter, limits }: MapState): Promise<Package> {
-  return withLimits(await withSavedInterpreter(pkg, interpreter, pkg.fallback), limits ?? {});
+/** A batch's package with the limits that its preview chose. */
+export function applyPreview(pkg: MapRun["pkg"], { interpreter, limits }: MapState): Package {
+  requireSavedInterpreter(pkg, interpreter);
+  return withLimits(pkg, limits ?? {});
 }
 
 /** Shows what a new batch costs, and asks for confirmation. */

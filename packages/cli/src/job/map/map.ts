@@ -28,7 +28,6 @@ import {
   deleteTaskResults,
   isUnmatched,
   type MapState,
-  readInterpreter,
   readMap,
   readProgramId,
   readTaskResults,
@@ -60,7 +59,7 @@ async function mapCommand(
   claimedCall: string | undefined,
 ): Promise<void> {
   const options = findFiles(typed);
-  const { work, pkg: loaded, programId } = await loadWork(context, program, options);
+  const { work, pkg, programId } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
@@ -75,12 +74,11 @@ async function mapCommand(
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
     const saved = readWorkHashes(folder);
-    const { kept, ...hashes } = await identifyWork(
-      { pkg: loaded, work, inputs: getIdentities(loaded) ?? {}, suffix, claimedCall },
-      saved && { ...saved, interpreter: readInterpreter(folder) },
+    const hashes = await identifyWork(
+      { pkg, work, inputs: getIdentities(pkg) ?? {}, suffix, claimedCall },
+      saved,
       (text) => context.output.warn(text),
     );
-    const pkg = { ...loaded, ...kept };
     const identity = { chainId, market, token: token.address, programId, ...hashes };
     if (isUnmatched(folder, identity)) {
       saveLatest(context.home, program, typed, identity.call);
@@ -183,7 +181,7 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
   );
   writeMap(folder, { ...(readMap(folder, identity, isRetry) as MapState), isCollected });
 
-  const sized = await applyPreview(pkg, state);
+  const sized = applyPreview(pkg, state);
   await reportBatch(context, map, { batch, problems, sized, wanted, results });
 }
 

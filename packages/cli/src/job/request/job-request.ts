@@ -51,10 +51,10 @@ export async function loadJob(context: Context, program: string, options: Reques
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
 
-  const work = { pkg, autoLimits: pkg.autoLimits, fallback: pkg.fallback, snapshot };
+  const work = { pkg, autoLimits: pkg.autoLimits, snapshot };
   if (options.preview === true || pkg.isRehearsal) return { program, options, work };
 
-  reportVersions({ pkg, warning: pkg.fallback?.warning }, output);
+  reportVersions({ pkg }, output);
   const seen = await checkStartup(pkg, signal);
   const unchecked = options.project && options.preview === undefined ? NOT_CHECKED : undefined;
   const incomplete = seen === undefined ? unchecked : checkProjectRun({ pkg, result: seen }).warning;

@@ -18,10 +18,6 @@ type RulesOptions = ProgramOptions & { readonly announce?: string };
 
 const WORKBOOK = /\.(xlsx|ods)$/i;
 
-const UNCHOSEN_VERSION =
-  "The script chooses no version of Python, so this hash is for the one that it starts on. If it fails there, its job " +
-  "gets the other one and won't match. Choose before you publish the hash.";
-
 const UNFILLED_PERIOD =
   `This hash covers the text ${PERIOD}, which a series replaces, so none of its jobs will match. Give each period's ` +
   `file one name, as in --data list.csv=lists/${PERIOD}.csv, and keep the period out of the arguments.`;
@@ -63,7 +59,6 @@ export async function showRules(context: Context, program: string, options: Rule
   }
 
   const language = describeLanguage(pkg);
-  if (pkg.fallback !== undefined) context.output.warn(`${UNCHOSEN_VERSION}\n${pkg.fallback.advice}`);
 
   const data = dataFiles.length === 0 ? "the data" : `the content of ${dataFiles.join(", ")}`;
   context.output.result({ rules: hash, dataFiles, runnableData, draw, language }, [

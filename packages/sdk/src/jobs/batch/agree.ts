@@ -30,8 +30,7 @@ import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
 import { getRuntime } from "../runtime.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
-type Identity = Pick<RunState, "key" | "fingerprint" | "callHash" | "interpreter" | "moved"> &
-  Pick<TaskSplit, "limits">;
+type Identity = Pick<RunState, "key" | "fingerprint" | "callHash" | "interpreter"> & Pick<TaskSplit, "limits">;
 
 /** Continues, takes over or starts a batch. This is the only place where its total is set. */
 export async function agreeOnBatch(

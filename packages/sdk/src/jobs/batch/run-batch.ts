@@ -6,16 +6,16 @@ import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
 import { drive } from "../engine/drive.ts";
-import { identifyBatch, toAlias } from "../engine/identity.ts";
+import { identifyBatch } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { saveState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
-import { getInterpreterToSave, getMovedPackage, withSavedInterpreter } from "../fallback.ts";
 import { withSavedBatch } from "../find/find-batch.ts";
 import { isBatchWithoutId } from "../find/unhashed-runs.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
+import { getNewerInterpreter, requireSavedInterpreter } from "../interpreter.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
 import { priceRun } from "../prepare/price.ts";
@@ -69,20 +69,11 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   const saved = (claimed ?? draft.reservation)?.saved;
   try {
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
-    const movedPackage = saved === undefined ? getMovedPackage(draft.package, pkg) : undefined;
-    const asChosen = { ...draft, package: movedPackage ?? draft.package };
-    const chosen = movedPackage && identifyBatch(client, asChosen);
-
-    // A call that chose this interpreter may have begun the batch already.
-    if (chosen !== undefined && (await client.runStore.get(chosen.key)) !== undefined)
-      return await runBatchDraft(client, asChosen, options);
-
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
-    const interpreter = getInterpreterToSave(draft.package, pkg);
-    const moved = chosen && { fingerprint: chosen.fingerprint, alias: toAlias(chosen.key) };
+    const interpreter = getNewerInterpreter(pkg);
 
-    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, moved, saved }, parameters, options);
+    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, saved }, parameters, options);
     if (saved === undefined) await beginBatch(client, state, draft);
     const hashed = saved === undefined ? state : await withCallHash(client, state, draft);
     return await finishBatch(client, hashed, parameters, options);
@@ -125,8 +116,8 @@ async function planBatch(
   }
 
   const { perJob = DEFAULT_TASKS_PER_JOB } = saved?.split ?? draft;
-  const moved = await withSavedInterpreter(given, saved?.interpreter, draft.fallback);
-  const pkg = withLimits(moved, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
+  if (saved !== undefined) requireSavedInterpreter(given, saved.interpreter);
+  const pkg = withLimits(given, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
   const sized = { pkg, perJob, jobs: Math.ceil(draft.tasks.length / perJob) };
   return { ...sized, options: (await priceRun(client, draft, { ...sized, saved }, call)).options };
 }

@@ -52,9 +52,9 @@ export type RunState = {
   readonly fingerprint: string;
   /** Hash of what the caller passed. Runs up to format 5 have none, and neither has one of a caller's own package. */
   readonly callHash?: string | undefined;
-  /** The file that its jobs start, if that's a newer Python than the default. */
+  /** The file that its jobs start, if that's a newer Python than 3.11, or if it has `moved`. */
   readonly interpreter?: string | undefined;
-  /** If the local run chose that one, how a call that asks for it knows this run. `alias` is indexed like `callHash`. */
+  /** Only in runs up to 0.6.0 whose preview chose that one: the identity of that package. `alias` is indexed. */
   readonly moved?: { readonly fingerprint: string; readonly alias: string } | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;

@@ -3,10 +3,10 @@ import type { JobClient } from "../client.ts";
 import { getBatchKey, identifyBatch, isSavedId, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
-import { isPython } from "../fallback.ts";
+import { isPython } from "../interpreter.ts";
 import type { BatchDraft } from "../prepare/types.ts";
 import { listKeysOfCall } from "../storage/run-index.ts";
-import { getKeptPackage, type Match, matchRuns, type SavedRuns } from "./match-runs.ts";
+import { type Match, matchRuns, type SavedRuns } from "./match-runs.ts";
 import { savedIdUnknown, stopForUnhashedRuns } from "./unhashed-runs.ts";
 
 /** The warning for a batch that is found by its call, and not by its package. */
@@ -32,8 +32,8 @@ export async function withSavedBatch(client: JobClient, draft: BatchDraft, signa
   const { run, pkg, isChanged, isPreviousVersion } = match;
   if (isChanged) draft.warn?.(CHANGED_READING);
 
-  // All of a batch's tasks get the same interpreter, and the same version of a ready program.
-  const kept = isPreviousVersion ? pkg : await getKeptPackage(match, current, draft.loadOnOtherPython);
+  // All of a batch's tasks get the same version of a ready program.
+  const kept = isPreviousVersion ? pkg : undefined;
   return { ...draft, fingerprint: run.fingerprint, package: kept ?? draft.package };
 }
 

@@ -5,8 +5,8 @@ import { findChangedTerm } from "../engine/changed-terms.ts";
 import { getRunKey, hasIdentity, identifyJob, isSavedId, type JobIdentity, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
-import { isPython } from "../fallback.ts";
 import { withLimits } from "../fit-limits.ts";
+import { isPython } from "../interpreter.ts";
 import { withGivenPrice } from "../prepare/price.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
@@ -92,12 +92,6 @@ export function identifyDraft(client: JobClient, draft: PackagedDraft): JobIdent
   // Two local runs may choose different limits, and mustn't lead to two payments.
   const unsized = withLimits(draft.package, draft.autoLimits ?? {});
   return identifyJob(client, unsized, resolveRunTerms(withGivenPrice(draft)).options, draft);
-}
-
-/** The second identity of a run that its preview has moved to this draft's interpreter. */
-export function identifyMoved(client: JobClient, draft: PackagedDraft): RunState["moved"] {
-  const { fingerprints, keyPrefixes } = identifyDraft(client, draft);
-  return { fingerprint: fingerprints[0], alias: toAlias(keyPrefixes[0]) };
 }
 
 /** A higher price limit is the same job, so it's compared as if it had the job's own. */

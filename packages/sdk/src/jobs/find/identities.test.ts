@@ -14,7 +14,7 @@ import { withLimits } from "../fit-limits.ts";
 import type { BatchDraft, PackagedDraft } from "../prepare/types.ts";
 import { hashBatchCall, hashJobCall } from "./call-hash.ts";
 import { CHANGED_READING, withSavedBatch } from "./find-batch.ts";
-import { findDifference, findJobRuns, identifyMoved, OTHER_WORK } from "./find-job.ts";
+import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "./find-job.ts";
 
 const OTHER_HASH = "d".repeat(32);
 const { priceCeiling } = JOB.record.request;
@@ -96,7 +96,8 @@ test("limits that were chosen automatically don't count", async () => {
 test("a run that moved to a newer Python is found by a call that asks for it, until it's replaced", async () => {
   const { client, save } = await setUpRuns();
   const newer = { ...DRAFT, package: toPython("python-3.13.wasm") };
-  const moved = identifyMoved(client, newer);
+  const { fingerprints, keyPrefixes } = identifyDraft(client, newer);
+  const moved = { fingerprint: fingerprints[0], alias: toAlias(keyPrefixes[0]) };
 
   await save({ moved });
   await save({ moved, key: getRunKey(client, "May") });

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Package } from "@quorate/core";
-import { assertCode } from "@quorate/testkit";
 import { scriptPackage } from "../../testing/script-package.ts";
-import { getKeptPackage, type Identities, matchRuns } from "./match-runs.ts";
+import { type Identities, matchRuns } from "./match-runs.ts";
 
 const [loaded, other] = ["1", "2"].map(scriptPackage) as [Package, Package];
 const RUNS = [
@@ -37,21 +36,4 @@ test("a call's own runs come first, and then those with its package", async () =
 
 test("a call without a hash doesn't own the runs that have none", async () => {
   assert.deepEqual(await listMatches({}), []);
-});
-
-test("a batch whose package has changed keeps the Python that it began on, or stops", async () => {
-  const [older, newer] = ["python-3.11.2.wasm", "python-3.13.5.wasm"].map((program) => ({
-    manifest: { ...loaded.manifest, program, shared: { [program]: { cid: "", bytes: 1 } } },
-    files: loaded.files,
-  })) as [Package, Package];
-  const keep = (interpreter: string | undefined, current: Package, offered?: Package, isChanged = true) =>
-    getKeptPackage({ run: { interpreter }, isChanged }, current, offered && (async () => offered));
-
-  assert.deepEqual(await keep(undefined, newer, older), older);
-  assert.deepEqual(await keep(newer.manifest.program, older, newer), newer);
-  await assertCode(keep(undefined, newer), "BATCH_CHANGED");
-
-  assert.equal(await keep(undefined, newer, older, false), undefined);
-  assert.equal(await keep(undefined, older, newer), undefined);
-  assert.equal(await keep(newer.manifest.program, older, older), undefined);
 });

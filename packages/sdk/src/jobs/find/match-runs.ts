@@ -1,8 +1,7 @@
 // The one lookup of saved runs. Jobs, batches and the command line's output folders only differ in where theirs are.
-import { FatalError, type Package } from "@quorate/core";
+import type { Package } from "@quorate/core";
 import { toPreviousVersion } from "../../programs/previous-version.ts";
 import type { RunState } from "../engine/state.ts";
-import { getNewerInterpreter } from "../fallback.ts";
 
 /** What a call's run may have been saved under. */
 export type Identities = {
@@ -38,32 +37,6 @@ export async function* matchRuns<Run extends Pick<RunState, "key">>(
 
   for (const run of own) yield current.find((match) => match.run.key === run.key) ?? { run, isChanged: true };
   yield* current.filter(({ run }) => !own.some(({ key }) => key === run.key));
-}
-
-/**
- * The package that a batch has to keep for its remaining jobs, because the call's own is made for another Python.
- *
- * @throws FatalError `BATCH_CHANGED` if there's none for the default Python that it began on.
- */
-export async function getKeptPackage(
-  { run: { interpreter }, isChanged }: Match<Pick<RunState, "interpreter">>,
-  current: Package,
-  loadOnOtherPython: (() => Promise<Package | undefined>) | undefined,
-): Promise<Package | undefined> {
-  if (!isChanged) return undefined;
-
-  const startsSavedPython = (pkg: Package): boolean =>
-    interpreter === undefined ? getNewerInterpreter(pkg) === undefined : interpreter === pkg.manifest.program;
-  const other = await loadOnOtherPython?.();
-  if (other !== undefined && startsSavedPython(other)) return { manifest: other.manifest, files: other.files };
-
-  // `withSavedInterpreter` takes a batch to an interpreter that it has saved.
-  if (interpreter !== undefined || startsSavedPython(current)) return undefined;
-  throw new FatalError(
-    "BATCH_CHANGED",
-    `This batch began on Python 3.11, but this call asks for ${current.manifest.program}. Nothing more was paid. ` +
-      "Choose the runtime python-3.11, or start a new batch with another id or output folder.",
-  );
 }
 
 async function matchPackage<Run>(loaded: Package, saved: SavedRuns<Run>): Promise<Match<Run>[]> {

@@ -11,12 +11,12 @@ import {
   type TriedTask,
 } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
-import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { type FitLimitsOptions, fitLimits } from "../fit-limits.ts";
 import { requireSuccess, runLocally } from "../local-run.ts";
+import { checkProjectRun } from "../project-check.ts";
 import type { BatchDraft, SizedWork, TaskTrial } from "./types.ts";
 
-type Batch = Pick<BatchDraft, "tasks" | "perJob" | "maxPerJob" | "localRun" | "autoLimits" | "fallback" | "hooks">;
+type Batch = Pick<BatchDraft, "tasks" | "perJob" | "maxPerJob" | "localRun" | "autoLimits" | "hooks">;
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;
@@ -66,7 +66,7 @@ export function describeFailures(tried: readonly TriedTask[]): readonly string[]
 async function tryTasks(
   client: Pick<JobClient, "run">,
   pkg: Package,
-  { tasks, autoLimits = {}, fallback }: Batch,
+  { tasks, autoLimits = {} }: Batch,
   numbers: readonly number[],
   signal: AbortSignal | undefined,
 ): Promise<TaskTrial> {
@@ -74,12 +74,9 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const runTrial = reuseRuns(fallback, (trial, headroom) => runLocally(client, trial, signal, headroom));
   const run: FitLimitsOptions["run"] = async (raised, headroom) =>
-    withNeedsPerTask(await runTrial(buildTrialPackage(raised, sample), headroom), sample.length);
-  const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>
-    fitLimits(given, auto, { run, findExceeded: findExceededByTasks }),
-  );
+    withNeedsPerTask(await runLocally(client, buildTrialPackage(raised, sample), signal, headroom), sample.length);
+  const fitted = checkProjectRun(await fitLimits(pkg, raisable, { run, findExceeded: findExceededByTasks }));
   signal?.throwIfAborted();
 
   return { ...fitted, tried: fitted.result.kind === "ok" ? readTrialResults(fitted.result, numbers) : [] };

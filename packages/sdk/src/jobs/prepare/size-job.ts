@@ -1,6 +1,5 @@
 import { type Package, ReportCode } from "@quorate/core/internal";
 import type { JobClient } from "../client.ts";
-import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { type FitLimitsOptions, type FittedRun, fitLimits, isSameLimits } from "../fit-limits.ts";
 import type { AutoLimits } from "../limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
@@ -17,12 +16,7 @@ import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
 export async function sizeJob(
   client: Pick<JobClient, "run">,
   pkg: Package,
-  {
-    localRun = true,
-    autoLimits = {},
-    fallback,
-    hooks,
-  }: Pick<JobDraft, "localRun" | "autoLimits" | "fallback" | "hooks">,
+  { localRun = true, autoLimits = {}, hooks }: Pick<JobDraft, "localRun" | "autoLimits" | "hooks">,
   { signal, onEvent }: Pick<RunOptions, "signal" | "onEvent">,
 ): Promise<SizedWork> {
   if (localRun === false) return { pkg, jobs: 1 };
@@ -33,13 +27,10 @@ export async function sizeJob(
     return { pkg, jobs: 1, result: localRun };
   }
 
-  const findLimits = (hasHeadroom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
-    const run = reuseRuns(fallback, (raised, headroom) =>
-      runLocally(client, raised, signal, hasHeadroom ? headroom : undefined),
-    );
-    return fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
-      fitLimits(given, auto, { run, onRaise }),
-    );
+  const findLimits = async (hasHeadroom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
+    const run: FitLimitsOptions["run"] = (raised, headroom) =>
+      runLocally(client, raised, signal, hasHeadroom ? headroom : undefined);
+    return checkProjectRun(await fitLimits(pkg, autoLimits, { run, onRaise }));
   };
   let fitting: Promise<FittedRun> | undefined;
   const fit: FitPackage = (onRaise) => {

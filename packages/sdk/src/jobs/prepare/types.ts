@@ -6,7 +6,6 @@ import type { JobOptions } from "../../requester/request/job-options.ts";
 import type { TriedTask } from "../../tasks/trial.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { BegunCall, RunState } from "../engine/state.ts";
-import type { Fallback } from "../fallback.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
@@ -20,8 +19,6 @@ export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
     /** Throws if no provider is trusted. A run that is paid for needs none. */
     readonly checkTrust?: (() => void) | undefined;
     readonly hooks?: PrepareHooks | undefined;
-    /** The interpreter that the local run tries too. */
-    readonly fallback?: Fallback | undefined;
     /** Told if the run began with another package than its call makes today. */
     readonly warn?: ((message: string) => void) | undefined;
   };
@@ -48,8 +45,6 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly localRun?: boolean | undefined;
     /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
     readonly maxPerJob?: number | undefined;
-    /** See `getKeptPackage`. */
-    readonly loadOnOtherPython?: (() => Promise<Package | undefined>) | undefined;
   };
 
 /** How a draw gets its seed. */

@@ -1,26 +1,19 @@
 import { resolve } from "node:path";
 import type { Package } from "@quorate/core";
-import { carryFallback, isPython, type LoadedFallback } from "../../jobs/fallback.ts";
 import { convertTables } from "../../load/convert-tables.ts";
-import { loadFallback } from "../../load/load-fallback.ts";
 import { previewOwn } from "../../load/preview.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
 import { WORKBOOK } from "../../load/warnings.ts";
 import { rememberLayout } from "./advise-project.ts";
+import { chooseFileNames, type NameChoice } from "./choose-file-names.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
 import type { LocalLayout } from "./local-sources.ts";
 import { findLostPaths } from "./lost-paths.ts";
 import { packageFiles } from "./package-files.ts";
-import { type ScriptTrial, tryScript } from "./try-script.ts";
-
-type LoadedCustom = LoadedProgram & {
-  /** The package before any trial on another Python, if that changed it. A saved batch may have begun as this one. */
-  readonly superseded?: Package;
-};
 
 /** Makes the package of a script or a WebAssembly module, with its data under the names that it opens. */
-export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedCustom> {
-  const { keepsInterpreter, spelling } = context;
+export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedProgram> {
+  const { spelling } = context;
   const { pkg, own, paths, givenNames, spacedNames } = await packageFiles(source, context);
   const converted = await convertTables(pkg, source, context);
 
@@ -36,27 +29,8 @@ export async function loadCustom(source: ProgramSource, context: LoadContext): P
     return withNotes(renameConverted(converted, kept), [...lostPaths, ...notes]);
   };
 
-  const fallback = isPython(converted) ? await loadFallback(converted, source.runtime, spelling) : undefined;
-  const { kept, keptAtFirst, isGuess, needsMove, recall } = await tryConverted(
-    converted,
-    spacedNames,
-    fallback,
-    context,
-  );
-  const named = applyNames(kept, isGuess);
-  if (fallback === undefined) return named;
-
-  const { manifest, files } = renameConverted(converted, keptAtFirst);
-  const superseded = { manifest, files };
-  if (needsMove && !keepsInterpreter)
-    return { ...withNotes(named, [fallback.moveWarning]), ...(await fallback.apply(named)), superseded };
-
-  // The low-level calls compare no versions, which a downgrade never does.
-  if (keepsInterpreter || fallback.isDowngrade) carryFallback(named, { ...fallback, recall });
-
-  const noted = withNotes(named, fallback.isHeaderUnmet && !keepsInterpreter ? [fallback.advice] : []);
-  const isRenamed = [...files.keys()].some((name) => !named.files.has(name));
-  return isRenamed ? { ...noted, superseded } : noted;
+  const { kept, isGuess } = await tryConverted(converted, spacedNames, context);
+  return applyNames(kept, isGuess);
 }
 
 function getLayout({ manifest }: Package, paths: LocalLayout["paths"], { local = {} }: LoadContext): LocalLayout {
@@ -70,19 +44,13 @@ function withNotes(pkg: LoadedProgram, notes: readonly string[]): LoadedProgram 
   return notes.length === 0 ? pkg : { ...pkg, notes: [...notes, ...(pkg.notes ?? [])] };
 }
 
-async function tryConverted(
-  converted: Package,
-  names: SpacedNames,
-  fallback: LoadedFallback | undefined,
-  context: LoadContext,
-): Promise<ScriptTrial> {
-  const { preview = (pkg) => previewOwn(pkg, new AbortController().signal), tasks, keepsInterpreter = false } = context;
-  const options = { run: preview || undefined, tasks, fallback, previewFollows: keepsInterpreter };
-  const trial = await tryScript(converted, followCopies(converted, names), options);
+async function tryConverted(converted: Package, names: SpacedNames, context: LoadContext): Promise<NameChoice> {
+  const { preview = (pkg) => previewOwn(pkg, new AbortController().signal), tasks } = context;
+  const trial = await chooseFileNames(converted, followCopies(converted, names), preview || undefined, tasks ?? []);
 
   const toOriginals = (kept: SpacedNames): SpacedNames =>
     new Map([...names].filter(([name]) => kept.has(converted.files.has(name) ? name : toCopy(name))));
-  return { ...trial, kept: toOriginals(trial.kept), keptAtFirst: toOriginals(trial.keptAtFirst) };
+  return { ...trial, kept: toOriginals(trial.kept) };
 }
 
 /** Also renames the files in what the conversion says about them. */

@@ -1,2 +1,2 @@
 // Few forms need this, so it loads on demand.
-export { tryScript } from "@quorate/sdk/internal";
+export { chooseFileNames } from "@quorate/sdk/internal";

@@ -6,7 +6,7 @@ import { programWords } from "../../parts/program-words.ts";
 import type { Headings } from "../../parts/result.ts";
 import { stories } from "../../parts/story.ts";
 import type { LaterSettings } from "./fixed-list.ts";
-import { joinPreview, type Preview, type SplitPreview } from "./preview.ts";
+import { type Preview, readPreview, type StoredPreview } from "./preview.ts";
 
 /** A file that goes into the package. */
 export type DraftFile = {
@@ -206,8 +206,8 @@ export function readDraft(stored: unknown): RequestDraft {
     return emptyDraft;
   }
 
-  const { tried, fileNames, python, ...draft } = stored as Partial<RequestDraft> & SplitPreview;
-  const preview = joinPreview({ tried, fileNames, python });
+  const { preview: whole, tried, fileNames, python, ...draft } = stored as Partial<RequestDraft> & StoredPreview;
+  const preview = readPreview({ preview: whole, tried, fileNames, python });
   return {
     ...emptyDraft,
     ...(preview && { preview }),

@@ -1,8 +1,5 @@
 // What a preview found out about one content of the form. It's one record, because a preview passes only with the file
-// names and the Python that it ran with.
-
-/** The runtime that a preview fell back to, and what it says about the versions. */
-export type PythonChoice = { readonly runtime?: string | undefined; readonly warning?: string | undefined };
+// names that it ran with.
 
 /** An estimate for a batch, from a sample of its tasks. */
 export type Plan = {
@@ -20,8 +17,6 @@ export type Preview = {
   /** The content that they're about. */
   readonly key: string;
   readonly fileNames?: FileNames | undefined;
-  /** For a script that chooses no version of Python. */
-  readonly python?: PythonChoice | undefined;
   /** Whether the content passed, or is sent without that. */
   readonly tried?: "ran" | "skipped" | undefined;
   readonly plan?: Plan | undefined;
@@ -30,7 +25,6 @@ export type Preview = {
 /** One step of a preview, or the user's choice to do without. */
 export type PreviewEvent =
   | { readonly type: "named"; readonly fileNames: FileNames }
-  | { readonly type: "compared"; readonly python: PythonChoice }
   | { readonly type: "passed"; readonly plan: Plan | undefined }
   | { readonly type: "skipped"; readonly isSkipped: boolean };
 
@@ -46,14 +40,6 @@ export function updatePreview(before: Preview | undefined, key: string, event: P
   switch (event.type) {
     case "named":
       return { ...preview, fileNames: event.fileNames };
-    case "compared":
-      // It may have passed on the other version.
-      return {
-        ...preview,
-        python: event.python,
-        tried: preview.tried === "ran" ? undefined : preview.tried,
-        plan: undefined,
-      };
     case "passed":
       return { ...preview, tried: "ran", plan: event.plan };
     case "skipped":
@@ -61,23 +47,21 @@ export function updatePreview(before: Preview | undefined, key: string, event: P
   }
 }
 
-/** A preview that a draft has stored in three parts, which can be about different contents. */
-export type SplitPreview = {
+/** Set in a stored preview that ran on another Python than its content chooses. */
+type Moved = { readonly python?: { readonly runtime?: string | undefined } | undefined };
+
+/** A draft's preview, as one record or in parts that can be about different contents. */
+export type StoredPreview = Moved & {
+  readonly preview?: (Preview & Moved) | undefined;
   readonly tried?: { readonly key: string; readonly how: Preview["tried"]; readonly plan?: Plan } | undefined;
   readonly fileNames?: (FileNames & { readonly key: string }) | undefined;
-  readonly python?: (PythonChoice & { readonly key: string }) | undefined;
 };
 
-/** Joins the parts that are about the content that could be paid for. */
-export function joinPreview({ tried, fileNames, python }: SplitPreview): Preview | undefined {
-  const key = (tried ?? python ?? fileNames)?.key;
-  if (key === undefined) return undefined;
+/** The findings that are about the content that could be paid for. */
+export function readPreview({ preview, tried, fileNames, python }: StoredPreview): Preview | undefined {
+  if ((preview?.python ?? python)?.runtime !== undefined) return undefined;
 
-  return {
-    key,
-    fileNames: fileNames?.key === key ? fileNames : undefined,
-    python: python?.key === key ? python : undefined,
-    tried: tried?.how,
-    plan: tried?.plan,
-  };
+  const key = (tried ?? fileNames)?.key;
+  if (preview !== undefined || key === undefined) return preview;
+  return { key, fileNames: fileNames?.key === key ? fileNames : undefined, tried: tried?.how, plan: tried?.plan };
 }

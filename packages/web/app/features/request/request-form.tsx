@@ -46,7 +46,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
   const names = useMemo(() => listSpacedNames({ source, stdin }, prepared.files), [source, stdin, prepared.files]);
   const key = useContentKey(content, tasks, names);
-  const { fileNames: found, python, tried, plan } = findPreview(draft.preview, key) ?? {};
+  const { fileNames: found, tried, plan } = findPreview(draft.preview, key) ?? {};
   const parts = useMemo(
     () => content && nameParts(content, names, found, tasks?.tasks),
     [content, names, found, tasks],
@@ -96,7 +96,6 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const order: Order = {
     stored,
     parts,
-    python,
     ready,
     linked,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: plan?.seconds },
@@ -113,7 +112,6 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
       headings={getHeadings(draft)}
       parts={parts}
       tasks={tasks}
-      python={python}
       tried={tried}
       isTrial={ready?.isTrial === true}
       isEditing={isEditing}

@@ -9,7 +9,6 @@ import { Badge, Button, Card, ErrorNote, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import type { DraftLimits, Parts } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
-import type { PythonChoice } from "./preview.ts";
 import styles from "./request.module.css";
 import type { Prepared } from "./table/prepare.ts";
 import type { useLiveRun } from "./use-live-run.ts";
@@ -23,7 +22,6 @@ const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 export function ResultPane({
   parts,
   tasks,
-  python,
   tried,
   isTrial,
   isEditing,
@@ -36,7 +34,6 @@ export function ResultPane({
   readonly headings: Headings;
   readonly parts: Parts | undefined;
   readonly tasks: Tasks | undefined;
-  readonly python: PythonChoice | undefined;
   /** Whether this content ran to its end here before, or is sent without that. */
   readonly tried: "ran" | "skipped" | undefined;
   /** A draw with an old number. */
@@ -118,12 +115,7 @@ export function ResultPane({
                 </p>
               ) : undefined}
               <Suspense>
-                <ScriptNotes
-                  parts={parts}
-                  python={python}
-                  isSkipped={tried === "skipped"}
-                  run={state.kind === "done" ? state.run : undefined}
-                />
+                <ScriptNotes parts={parts} run={state.kind === "done" ? state.run : undefined} />
               </Suspense>
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {renderResult()}

@@ -3,7 +3,6 @@ import { findSettingWarnings, programOfHash } from "@quorate/programs/internal";
 import {
   describeVersions,
   explainScriptError,
-  findFallback,
   findOutputWarnings,
   findScriptWarnings,
 } from "@quorate/runtimes/internal";
@@ -12,28 +11,22 @@ import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import { withPython } from "./choose-python.ts";
 import type { Parts } from "./draft.ts";
-import type { PythonChoice } from "./preview.ts";
 import styles from "./request.module.css";
 
 /** A script's versions, and how it may behave differently than on its author's computer. */
 export default function ScriptNotes({
   parts,
-  python,
-  isSkipped,
   run,
 }: {
   readonly parts: Parts;
-  readonly python: PythonChoice | undefined;
-  /** Whether it's sent without a preview. */
-  readonly isSkipped: boolean;
   readonly run: TriedRun | undefined;
 }): ReactNode {
-  const pkg = useMemo(() => withPython(parts, python), [parts, python]);
+  const pkg = useMemo(() => withPython(parts), [parts]);
   const versions = useMemo(() => describeVersions(pkg), [pkg]);
-  const warnings = useMemo(() => {
-    const choice = python ?? (isSkipped ? findFallback(pkg) : undefined);
-    return [choice?.warning ?? [], findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat();
-  }, [pkg, python, isSkipped, run]);
+  const warnings = useMemo(
+    () => [findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat(),
+    [pkg, run],
+  );
 
   return (
     <>

@@ -75,24 +75,19 @@ export function useLiveRun(
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
       const onStart = (): void => show({ kind: "running" });
-      const { previewNames, previewVersions } = await import("./choose-python.ts");
-      let run = (pkg: Parts): Promise<RunResult> => runInWorker(pkg, { signal, onStart });
-      let named = parts;
+      const { withPython } = await import("./choose-python.ts");
+      const run = (pkg: Parts): Promise<RunResult> => runInWorker(pkg, { signal, onStart });
+      let named = withPython(parts);
       if (names.size > 0) {
-        const { choice, runOnce } = await previewNames(parts, names, run, tasks?.tasks);
+        const { chooseFileNames } = await import("./choose-file-names.ts");
+        const { kept, isGuess } = await chooseFileNames(named, names, run, tasks?.tasks ?? []);
         signal.throwIfAborted();
-        report.current({ type: "named", fileNames: { kept: [...choice.kept.keys()], isGuess: choice.isGuess } });
-        named = renameFiles(parts, choice.kept);
-        run = runOnce;
+        report.current({ type: "named", fileNames: { kept: [...kept.keys()], isGuess } });
+        named = renameFiles(named, kept);
       }
 
-      const { result, choice } = await previewVersions(
-        named,
-        (pkg) => run(some === undefined ? pkg : buildTrialPackage(pkg, some)),
-        some !== undefined,
-      );
+      const result = await run(some === undefined ? named : buildTrialPackage(named, some));
       signal.throwIfAborted();
-      if (choice !== undefined) report.current({ type: "compared", python: choice });
 
       const isOutOfTime = result.kind === "report" && result.code === ReportCode.WallTime;
       const ended: TriedRun = isOutOfTime ? { kind: "out-of-time" } : result;

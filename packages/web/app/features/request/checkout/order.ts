@@ -3,7 +3,6 @@ import type { Task } from "../../../lib/use-task.ts";
 import type { Parts } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
 import type { LinkPlan } from "../link/use-link-plan.ts";
-import type { PythonChoice } from "../preview.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { useLiveRun } from "../use-live-run.ts";
 import type { Ready } from "../use-ready.ts";
@@ -13,7 +12,6 @@ export type Order = {
   readonly stored: StoredDraft;
   /** Undefined while the form is incomplete. */
   readonly parts: Parts | undefined;
-  readonly python: PythonChoice | undefined;
   readonly ready: Ready | undefined;
   readonly linked: LinkPlan | undefined;
   /** Set if the program runs for many inputs. `seconds` is what one job takes, according to the preview. */

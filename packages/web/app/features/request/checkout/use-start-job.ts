@@ -16,7 +16,7 @@ import { showPurchase } from "./use-submission.ts";
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
 
 /** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
-export function useStartJob({ stored, python, ready, linked, live, tried }: Order): StartJob {
+export function useStartJob({ stored, ready, linked, live, tried }: Order): StartJob {
   const { draft } = stored;
   const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
@@ -34,7 +34,7 @@ export function useStartJob({ stored, python, ready, linked, live, tried }: Orde
       const { startRun } = await import("../workflow.ts");
       const { withPython } = await import("../choose-python.ts");
       const { attempts } = await startRun(client, {
-        package: withPython(parts, python),
+        package: withPython(parts),
         options,
         secondPanel,
         maxTotal,

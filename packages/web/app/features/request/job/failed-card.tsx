@@ -35,7 +35,7 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       const parts = nameParts(built, names, preview?.fileNames);
 
       const { withPython } = await import("../choose-python.ts");
-      const ended = await run(withPython(parts, preview?.python), signal);
+      const ended = await run(withPython(parts), signal);
       return ended.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });

@@ -17,13 +17,13 @@ type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob
 type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Quote) => Promise<void>;
 
 /** Stores the batch, and lets this tab pay for it. */
-export function useStartBatch({ stored: { draft, files }, python }: Order): StartBatch {
+export function useStartBatch({ stored: { draft, files } }: Order): StartBatch {
   const { jobs, networkKey } = useSession();
   const needsPayingAccount = useNeedsPayingAccount();
   return async (owner, parts, { tasks: { rows, tasks }, perJob }, quote) => {
     const id = crypto.randomUUID();
     const { withPython } = await import("../choose-python.ts");
-    const work = { ...withPython(parts, python), rows, tasks };
+    const work = { ...withPython(parts), rows, tasks };
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
     const createPayer = async (): Promise<Hex | undefined> => {
       if (!needsPayingAccount(quote.jobs)) return undefined;
