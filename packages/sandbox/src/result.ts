@@ -30,6 +30,24 @@ export type Needs = Required<Headroom> & {
   readonly dependsOnLimits: boolean;
 };
 
+/** Times other than the providers', with which a preview finds out whether a result depends on them. */
+export type TimeShift = {
+  /** Whole seconds to add to the wall clock. The random numbers stay the same. */
+  readonly clock?: number;
+  /** The seconds between one file's time and the next one's. JavaScript ignores it. */
+  readonly files?: number;
+};
+
+/**
+ * What a program did that works differently on its author's computer.
+ *
+ * - `clock`: it read the wall clock.
+ * - `dataAlias`: it has no folder `data`, and listed that alias of the root, or named a new file in it.
+ * - `parentFolder`: it named a path above the root.
+ * - `scratchFiles`: it left something in `/tmp`.
+ */
+export type Observation = "clock" | "dataAlias" | "parentFolder" | "scratchFiles";
+
 /**
  * How a run ended. `ok` and `failed` are computed answers, which are the same on every host with that engine. A
  * `report` is host-specific, and must never count against another host's answer.
@@ -48,6 +66,8 @@ export type RunResult =
       readonly openedFiles?: readonly string[];
       /** What a project looked for, in a form that may change. Never part of a vote. */
       readonly trace?: readonly string[];
+      /** For previews, in a form that may change. Never part of a vote. */
+      readonly observed?: readonly Observation[];
       /** Set if the program went on after its memory limit refused an allocation. More memory may change its result. */
       readonly wasRefusedMemory?: true;
       /** Set if JavaScript logged lines with `console.log` that aren't in `output`, because it has another result. */
@@ -64,6 +84,8 @@ export type RunResult =
       readonly openedFiles?: readonly string[];
       /** What a project looked for, in a form that may change. Never part of a vote. */
       readonly trace?: readonly string[];
+      /** For previews, in a form that may change. Never part of a vote. */
+      readonly observed?: readonly Observation[];
       readonly usage: Usage;
       /** The end of standard error, or of a project's standard output if it exited without writing an error. */
       readonly diagnostics: string;
@@ -84,4 +106,6 @@ export type RunOptions = {
   readonly signal?: AbortSignal;
   /** For previews: lets the program go past its limits, and adds `needs` to the result. Never vote with it. */
   readonly headroom?: Headroom | undefined;
+  /** For previews: moves the clock or the files' times. Never vote with it. */
+  readonly timeShift?: TimeShift | undefined;
 };

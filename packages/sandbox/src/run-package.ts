@@ -11,7 +11,7 @@ import type { RunOptions, RunResult, Usage } from "./result.ts";
  * @param pkg From `decodePackage`.
  */
 export function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
-  return runInProcess(withHeadroom(pkg, options.headroom), options);
+  return runInProcess({ ...withHeadroom(pkg, options.headroom), timeShift: options.timeShift }, options);
 }
 
 /** {@link runPackage} with the engine's own options. */

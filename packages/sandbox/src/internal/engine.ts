@@ -1,5 +1,5 @@
 import type { FailureCause, Manifest, ReportCode } from "@quorate/core/internal";
-import type { Needs } from "../result.ts";
+import type { Needs, Observation, TimeShift } from "../result.ts";
 
 /**
  * An engine's input. Engines only import types from `@quorate/core`, so that the process that runs untrusted code loads
@@ -16,10 +16,13 @@ export type EngineInput = {
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
   /** Called whenever the program opens one of `files`. The program can't notice it. */
   readonly onOpen?: ((name: string) => void) | undefined;
-  /** Whether a project's result gets a `trace`. */
+  /** Whether the result gets `observed`, and a project's a `trace`. */
   readonly traces?: boolean | undefined;
   /** Gets a project's `TraceEvent`s as JSON. The program can't notice it. */
   readonly onTrace?: ((event: string) => void) | undefined;
+  /** The program can't notice it. */
+  readonly onObserve?: ((observation: Observation) => void) | undefined;
+  readonly timeShift?: TimeShift | undefined;
   /** Lets a long program start over with optimized code. */
   readonly optimizer?: Optimizer | undefined;
   /** Saves a JavaScript program from compiling its prelude. */
@@ -61,6 +64,7 @@ export type EngineResult =
       readonly diagnostics: string;
       readonly openedFiles?: readonly string[];
       readonly trace?: readonly string[];
+      readonly observed?: readonly Observation[];
       readonly wasRefusedMemory?: true;
       readonly wasLogOmitted?: true;
     }
@@ -71,6 +75,7 @@ export type EngineResult =
       readonly exitCode: number;
       readonly openedFiles?: readonly string[];
       readonly trace?: readonly string[];
+      readonly observed?: readonly Observation[];
       readonly usage: EngineUsage;
       readonly diagnostics: string;
     }

@@ -63,12 +63,12 @@ type ProgramNotes = {
 
 /** Encodes the child's input. */
 export function encodeInput(
-  { manifest, files, statedLimits, traces }: PackageWithHeadroom,
+  { manifest, files, statedLimits, traces, timeShift }: PackageWithHeadroom,
   { metered, keeps = false }: ProgramNotes = {},
 ): Uint8Array[] {
   const entries = [...files];
   return frame(
-    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps, traces },
+    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps, traces, timeShift },
     [...entries.map(([, bytes]) => bytes)],
   );
 }
@@ -132,6 +132,7 @@ const FAILURE_CAUSES = [
   "OutputExceeded",
   "ProgramInvalid",
 ] as const;
+const OBSERVATIONS = ["clock", "dataAlias", "parentFolder", "scratchFiles"] as const;
 const REPORT_CODES = ["HostFailure", "EngineUnavailable", "PackageUnavailable"] as const;
 
 /**
@@ -168,6 +169,7 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
   const opened = {
     ...(Array.isArray(fields.openedFiles) && { openedFiles: fields.openedFiles.map(text) }),
     ...(Array.isArray(fields.trace) && { trace: fields.trace.map(text) }),
+    ...(Array.isArray(fields.observed) && { observed: fields.observed.map((each) => member(each, OBSERVATIONS)) }),
   };
   switch (fields.kind) {
     case "ok": {

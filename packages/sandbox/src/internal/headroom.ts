@@ -5,7 +5,7 @@ import type { Headroom, Needs } from "../result.ts";
 import type { EngineInput, EngineResult } from "./engine.ts";
 
 /** A package whose manifest has the limits to enforce. */
-export type PackageWithHeadroom = Package & Pick<EngineInput, "statedLimits" | "traces">;
+export type PackageWithHeadroom = Package & Pick<EngineInput, "statedLimits" | "traces" | "timeShift">;
 
 /** Raises a package's limits to `headroom`, and keeps its own as `statedLimits`. */
 export function withHeadroom({ manifest, files }: Package, headroom: Headroom | undefined): PackageWithHeadroom {

@@ -1,4 +1,5 @@
 import type { Engine } from "@quorate/core/internal";
+import type { Observation } from "../result.ts";
 import { type EngineInput, type EngineResult, NO_USAGE } from "./engine.ts";
 import { isKnownEngine } from "./engines.ts";
 import { runTasks } from "./run-tasks.ts";
@@ -39,9 +40,13 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
   const opened = new Set<string>();
   const isProject = Object.values(LAUNCHER_FILES).some((name) => input.files.has(name));
   const trace = input.traces && isProject ? new Trace() : undefined;
-  const watched: EngineInput = { ...input, onOpen: (name) => opened.add(name), onTrace: trace?.add.bind(trace) };
+  const observed = new Set<Observation>();
+  const watched: EngineInput = {
+    ...input, onOpen: (name) => opened.add(name), onTrace: trace?.add.bind(trace),
+    onObserve: input.traces ? (observation) => observed.add(observation) : undefined,
+  };
 
   const result = await (input.manifest.tasks === undefined ? run(watched) : runTasks(watched, run));
   if (result.kind === "report") return result;
-  return { ...result, ...(opened.size > 0 && { openedFiles: [...opened] }), ...(trace && { trace: trace.list() }) };
+  return { ...result, ...(opened.size > 0 && { openedFiles: [...opened] }), ...(trace && { trace: trace.list() }), ...(observed.size > 0 && { observed: [...observed] }) };
 }

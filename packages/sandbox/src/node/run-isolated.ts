@@ -19,7 +19,7 @@ import {
   READY,
 } from "../internal/frames.ts";
 import { type PackageWithHeadroom, withHeadroom } from "../internal/headroom.ts";
-import type { Headroom, RunResult } from "../result.ts";
+import type { Headroom, RunResult, TimeShift } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
@@ -41,7 +41,9 @@ export type IsolatedRunOptions = {
   readonly limits?: Partial<HostLimits>;
   /** For previews, as in `runPackage`. It counts toward this host's limits. */
   readonly headroom?: Headroom | undefined;
-  /** For previews: gives a project's result its `trace`. No fuel pays for that work, so don't set it for a job. */
+  /** For previews, as in `runPackage`. */
+  readonly timeShift?: TimeShift | undefined;
+  /** For previews: adds `observed` and a project's `trace`. No fuel pays for that work, so don't set it for a job. */
   readonly trace?: boolean | undefined;
   /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
   readonly keep?: string | undefined;
@@ -99,7 +101,7 @@ export async function runInChild(
   const { isolation, signal, clock = systemClock } = options;
   signal?.throwIfAborted();
   const stated = pkg instanceof Uint8Array ? decodePackage(pkg) : pkg;
-  const decoded = { ...withHeadroom(stated, options.headroom), traces: options.trace };
+  const decoded = { ...withHeadroom(stated, options.headroom), traces: options.trace, timeShift: options.timeShift };
   const startedAt = clock.now();
   const report = (code: ReportCode, detail: string): RunResult => ({
     kind: "report",

@@ -16,9 +16,9 @@ import { checkFile, findShared, type SharedProgram } from "./program-cache.ts";
 export async function runPackageCached(
   given: Package,
   keep: string | undefined,
-  { headroom }: Pick<RunOptions, "headroom"> = {},
+  { headroom, timeShift }: Omit<RunOptions, "signal"> = {},
 ): Promise<RunResult> {
-  const pkg = withHeadroom(given, headroom);
+  const pkg = { ...withHeadroom(given, headroom), timeShift };
   const shared = keep === undefined ? undefined : findShared(keep, pkg);
   if (shared === undefined) return await runInProcess(pkg);
 

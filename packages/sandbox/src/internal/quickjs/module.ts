@@ -7,6 +7,7 @@ import {
 import { PAGE_BYTES } from "../engine.ts";
 import { FuelExhausted, HostFailed, MemoryExceeded } from "../stops.ts";
 import { FUEL_EXPORT, TABLE_EXPORT } from "../wasm/instrument.ts";
+import { ClockReads } from "./clock-reads.ts";
 import { RejectionTracker } from "./rejections.ts";
 
 /** Pages that the interpreter itself needs for its data, its stack and an empty heap. */
@@ -51,6 +52,8 @@ export type Interpreter = {
   charge(amount: number): void;
   /** Advances the virtual clock to a time in milliseconds, if that's later. */
   wait(until: number): void;
+  /** Starts to count the reads of the clock. */
+  watchClock(): ClockReads;
   /** Allocates interpreter memory. Never returns address 0, where the interpreter's own data starts. */
   allocate(bytes: number): number;
   free(address: number): void;
@@ -117,11 +120,13 @@ type Loader = (options: {
  *
  * @param isEarlier Whether to use legacy fuel counting.
  * @param statedBytes In a run with headroom, the maximum that a provider would have.
+ * @param shiftMs What a preview adds to the clock.
  */
 export async function startInterpreter(
   maxMemoryBytes: number,
   isEarlier: boolean,
   statedBytes: number = maxMemoryBytes,
+  shiftMs = 0,
 ): Promise<Interpreter> {
   const maximum = Math.min(Math.floor(maxMemoryBytes / PAGE_BYTES), QUICKJS_MAX_PAGES);
   const statedPages = Math.min(Math.floor(statedBytes / PAGE_BYTES), maximum);
@@ -144,6 +149,7 @@ export async function startInterpreter(
     if (left < 0n) throw new FuelExhausted();
   };
   let clockMs = CLOCK_START_MS;
+  let reads: ClockReads | undefined;
   const instantiateWasm = (imports: WebAssembly.Imports, done: (instance: WebAssembly.Instance) => void): object => {
     const original = imports.a as Record<string, WebAssembly.ImportValue>;
     const grow = original.k as (size: number) => boolean;
@@ -193,7 +199,9 @@ export async function startInterpreter(
       p: () => {
         charge(FUEL_PER_CLOCK);
         clockMs += CLOCK_STEP_MS;
-        return clockMs;
+        reads?.read(clockMs);
+        // A larger number would round its fraction differently. The program only sees whole milliseconds.
+        return shiftMs === 0 ? clockMs : Math.floor(clockMs) + shiftMs;
       },
       // A call to the host function.
       s: (context: number, _self: number, count: number, values: number) => served().call(context, count, values),
@@ -239,7 +247,12 @@ export async function startInterpreter(
     },
     charge,
     wait: (until) => {
-      if (until > clockMs) clockMs = until;
+      reads?.wait(until - shiftMs);
+      if (until - shiftMs > clockMs) clockMs = until - shiftMs;
+    },
+    watchClock: () => {
+      reads = new ClockReads();
+      return reads;
     },
     allocate: _malloc,
     free: _free,

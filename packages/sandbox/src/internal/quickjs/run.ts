@@ -16,6 +16,7 @@ import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
 import { type CompiledProgram, warmUp } from "../warm-up.ts";
+import type { ClockReads } from "./clock-reads.ts";
 import { ConsoleLog } from "./console-log.ts";
 import type { HashProvider } from "./hash-algorithms.ts";
 import { loadHashProvider } from "./hash-provider.ts";
@@ -85,6 +86,7 @@ async function execute(input: EngineInput, source: Uint8Array, seed: Uint8Array,
       splitMemoryLimit(manifest).memoryBytes,
       isEarlier(manifest.engine),
       statedBytes,
+      1_000 * (input.timeShift?.clock ?? 0),
     );
   } catch (error) {
     return hostFailure(error, NO_USAGE);
@@ -93,6 +95,7 @@ async function execute(input: EngineInput, source: Uint8Array, seed: Uint8Array,
   const withFuel = { ...input, manifest: { ...manifest, limits: { ...manifest.limits, fuel } } };
   const run = new Run(withFuel, interpreter, seed, hashProvider);
   const result = run.execute(new TextDecoder().decode(source));
+  if (run.clockReads?.hasOwnRead) input.onObserve?.("clock");
 
   return withNeeds(input, result, {
     memoryBytes: getNeededMemory(input, interpreter),
@@ -121,6 +124,7 @@ function getNeededMemory(input: EngineInput, interpreter: Interpreter): number {
 
 class Run {
   peakFileBytes: () => number = () => 0;
+  clockReads: ClockReads | undefined;
   readonly #input: EngineInput;
   readonly #interpreter: Interpreter;
   readonly #random: DeterministicRandom;
@@ -235,6 +239,7 @@ class Run {
     const start = hasCompatLayer(engine) ? context.getProp(parts, "start") : undefined;
     rejections.listen(this.#interpreter.memory, getRuntimeAddress(runtime), host);
     fuel.value = BigInt(this.#input.manifest.limits.fuel);
+    if (this.#input.onObserve !== undefined) this.clockReads = this.#interpreter.watchClock();
 
     const uncaught = (error: QuickJSHandle): Ending => ({
       exitCode: EXIT_UNCAUGHT,

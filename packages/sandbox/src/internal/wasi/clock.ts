@@ -1,9 +1,12 @@
+import type { EngineInput } from "../engine.ts";
 import { Errno } from "./abi.ts";
 import type { DescriptorTable } from "./descriptors.ts";
 import { FuelCost, type Guest, unsigned } from "./guest.ts";
 
 /** The virtual clock starts at 2000-01-01T00:00:00Z. */
 export const CLOCK_START_NS = 946_684_800_000_000_000n;
+/** One second in nanoseconds. */
+export const SECOND_NS = 1_000_000_000n;
 /** Each read advances the clock, so that busy-waiting programs make progress. */
 const CLOCK_STEP_NS = 1_000n;
 const CLOCKS = 4;
@@ -26,10 +29,24 @@ export class VirtualClock {
   readonly #guest: Guest;
   readonly #descriptors: DescriptorTable;
   #now = CLOCK_START_NS;
+  #shift = 0n;
+  #isSeedNext = false;
+  #onObserve: EngineInput["onObserve"];
 
   constructor(guest: Guest, descriptors: DescriptorTable) {
     this.#guest = guest;
     this.#descriptors = descriptors;
+  }
+
+  /** From now on, reports and shifts what the program reads from the wall clock. */
+  watch({ onObserve, timeShift }: Pick<EngineInput, "onObserve" | "timeShift">): void {
+    this.#onObserve = onObserve;
+    this.#shift = BigInt(timeShift?.clock ?? 0) * SECOND_NS;
+  }
+
+  /** Leaves the next read as providers have it. SQLite seeds itself that way when it finds no `/dev/urandom`. */
+  expectSeed(): void {
+    this.#isSeedNext = true;
   }
 
   getResolution(clock: number, result: number): number {
@@ -41,7 +58,7 @@ export class VirtualClock {
   getTime(clock: number, result: number): number {
     if (unsigned(clock) >= CLOCKS) return Errno.Invalid;
     this.#now += CLOCK_STEP_NS;
-    const time = unsigned(clock) === 0 ? this.#now : this.#now - CLOCK_START_NS;
+    const time = unsigned(clock) === 0 ? this.#readWallClock() : this.#now - CLOCK_START_NS;
     this.#guest.view(result, 8).setBigUint64(0, time, true);
     return Errno.Success;
   }
@@ -73,6 +90,16 @@ export class VirtualClock {
     return Errno.Success;
   }
 
+  #readWallClock(): bigint {
+    if (this.#isSeedNext) {
+      this.#isSeedNext = false;
+      return this.#now;
+    }
+
+    this.#onObserve?.("clock");
+    return this.#now + this.#shift;
+  }
+
   #subscription(source: DataView, offset: number): PollEvent {
     const userdata = source.getBigUint64(offset, true);
     const type = source.getUint8(offset + 8);
@@ -82,7 +109,7 @@ export class VirtualClock {
       const timeout = source.getBigUint64(offset + 24, true);
       const absolute = (source.getUint16(offset + 40, true) & 1) !== 0;
       if (clock >= CLOCKS) return { ...base, kind: "failed", errno: Errno.Invalid };
-      const zero = clock === 0 ? 0n : CLOCK_START_NS;
+      const zero = clock === 0 ? -this.#shift : CLOCK_START_NS;
       const time = absolute ? zero + timeout : this.#now + timeout;
       // The clock itself stays within 64 bits.
       return { ...base, kind: "clock", time: time < 2n ** 63n ? time : 2n ** 63n };

@@ -1,5 +1,5 @@
 import { DescriptorFlag, Errno, FileType, Right } from "./abi.ts";
-import { CLOCK_START_NS } from "./clock.ts";
+import { CLOCK_START_NS, SECOND_NS } from "./clock.ts";
 import type { Descriptor, DescriptorTable } from "./descriptors.ts";
 import type { File, Node } from "./files.ts";
 import { FuelCost, type Guest, unsigned } from "./guest.ts";
@@ -42,12 +42,14 @@ export class FileCalls {
   readonly #descriptors: DescriptorTable;
   readonly #tree: FileTree;
   readonly #canWrite: boolean;
+  readonly #timeStep: bigint;
 
-  constructor(guest: Guest, descriptors: DescriptorTable, tree: FileTree, canWrite: boolean) {
+  constructor(guest: Guest, descriptors: DescriptorTable, tree: FileTree, canWrite: boolean, timeStep = 0) {
     this.#guest = guest;
     this.#descriptors = descriptors;
     this.#tree = tree;
     this.#canWrite = canWrite;
+    this.#timeStep = BigInt(timeStep) * SECOND_NS;
   }
 
   statDescriptor(fd: number, result: number): number {
@@ -85,7 +87,7 @@ export class FileCalls {
     view.setUint8(16, node.kind === "directory" ? FileType.Directory : FileType.RegularFile);
     view.setBigUint64(24, 1n, true);
     view.setBigUint64(32, node.kind === "file" ? BigInt(node.content.length) : 0n, true);
-    for (const offset of [40, 48, 56]) view.setBigUint64(offset, CLOCK_START_NS, true);
+    for (const offset of [40, 48, 56]) view.setBigUint64(offset, CLOCK_START_NS + node.inode * this.#timeStep, true);
     return Errno.Success;
   }
 

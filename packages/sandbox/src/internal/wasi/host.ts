@@ -2,7 +2,7 @@ import { DIAGNOSTICS_BYTES, type EngineInput } from "../engine.ts";
 import { hasOwnDataPath, isBare, isEarlier } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom } from "../random.ts";
-import type { WrittenFile } from "../result.ts";
+import { SCRATCH, type WrittenFile } from "../result.ts";
 import { ProgramExit, RunEnded } from "../stops.ts";
 import { DescriptorFlag, Errno, Right, signatures } from "./abi.ts";
 import { CallFailed } from "./call-failed.ts";
@@ -13,6 +13,8 @@ import { makeFile } from "./files.ts";
 import { FuelCost, Guest, type HostPort, unsigned } from "./guest.ts";
 import { PathCalls, PREOPENED } from "./path-calls.ts";
 import { FileTree } from "./tree.ts";
+
+const INTERPRETER = /^(lua|python|ruby|sqlite)-.*\d\.wasm$/;
 
 /** A host function as the program imports it. */
 type HostFunction = (...args: never[]) => number;
@@ -36,10 +38,12 @@ export class WasiHost {
   readonly #files: FileCalls;
   readonly #paths: PathCalls;
   readonly #clock: VirtualClock;
+  readonly #onObserve: EngineInput["onObserve"];
   /** An internal host error. If set, the run ends in a report, however the program reacted. */
   failure: unknown;
 
-  constructor({ manifest, files, onOpen, onTrace }: EngineInput, seed: Uint8Array) {
+  constructor({ manifest, files, onOpen, onTrace, onObserve, timeShift }: EngineInput, seed: Uint8Array) {
+    this.#onObserve = onObserve;
     this.#isEarlier = isEarlier(manifest.engine);
     this.#canWrite = !isBare(manifest.engine);
     const encoder = new TextEncoder();
@@ -55,10 +59,17 @@ export class WasiHost {
     const ownsDataPath = hasOwnDataPath(manifest.engine, data.keys());
     this.#tree = new FileTree(data, this.#guest, manifest.engine);
     this.#descriptors = new DescriptorTable(this.#tree);
-    this.#files = new FileCalls(this.#guest, this.#descriptors, this.#tree, this.#canWrite);
+    this.#files = new FileCalls(this.#guest, this.#descriptors, this.#tree, this.#canWrite, timeShift?.files);
     const features = { canWrite: this.#canWrite, hasOwnDataPath: ownsDataPath };
-    this.#paths = new PathCalls(this.#guest, this.#descriptors, this.#tree, this.#files, features, { onOpen, onTrace });
     this.#clock = new VirtualClock(this.#guest, this.#descriptors);
+    // Before it opens its script, an interpreter only seeds itself from the clock.
+    if (!INTERPRETER.test(manifest.program)) this.#clock.watch({ onObserve, timeShift });
+    const open = (name: string): void => {
+      this.#clock.watch({ onObserve, timeShift });
+      onOpen?.(name);
+    };
+    const listeners = { onOpen: open, onTrace, onObserve };
+    this.#paths = new PathCalls(this.#guest, this.#descriptors, this.#tree, this.#files, features, listeners);
     const { root } = this.#tree;
     const input = manifest.stdin === undefined ? new Uint8Array(0) : (files.get(manifest.stdin) as Uint8Array);
     this.#descriptors.set(0, fileDescriptor(makeFile(0n, input), false, false));
@@ -89,6 +100,9 @@ export class WasiHost {
 
   /** The files to return with the output, or undefined if a path is too long. */
   written(): readonly WrittenFile[] | undefined {
+    const scratch = this.#tree.root.entries.get(SCRATCH);
+    if (scratch?.kind === "directory" && scratch.entries.size > 0) this.#onObserve?.("scratchFiles");
+
     return this.#canWrite ? this.#tree.written() : [];
   }
 
@@ -153,7 +167,9 @@ export class WasiHost {
       ) => {
         const appends = (unsigned(descriptorFlags) & DescriptorFlag.Append) !== 0;
         const writes = appends || (BigInt.asUintN(64, rights) & Right.FdWrite) !== 0n;
-        return this.#paths.open(fd, path, length, flags, { writes, appends }, result);
+        const errno = this.#paths.open(fd, path, length, flags, { writes, appends }, result);
+        if (errno === Errno.NoEntry && this.#isRandomDevice(path, length)) this.#clock.expectSeed();
+        return errno;
       },
       path_readlink: (fd: number, path: number, length: number) => this.#paths.readLink(fd, path, length),
       path_remove_directory: (fd: number, path: number, length: number) =>
@@ -186,6 +202,10 @@ export class WasiHost {
       throw new ProgramExit(unsigned(exitCode));
     };
     return imports;
+  }
+
+  #isRandomDevice(path: number, length: number): boolean {
+    return this.#onObserve !== undefined && new TextDecoder().decode(this.#guest.bytes(path, length)) === "dev/urandom";
   }
 
   #writeSizes(strings: readonly Uint8Array[], count: number, size: number): number {

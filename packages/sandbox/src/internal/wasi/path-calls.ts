@@ -29,6 +29,7 @@ export class PathCalls {
   readonly #files: FileCalls;
   readonly #features: Features;
   readonly #onOpen: EngineInput["onOpen"];
+  readonly #onObserve: EngineInput["onObserve"];
   readonly #tracer: PathTracer | undefined;
   /** Descriptors for device files that are opened for writing. */
   readonly #devices = new Map<Node, Descriptor>();
@@ -39,7 +40,7 @@ export class PathCalls {
     tree: FileTree,
     files: FileCalls,
     features: Features,
-    { onOpen, onTrace }: Pick<EngineInput, "onOpen" | "onTrace">,
+    { onOpen, onTrace, onObserve }: Pick<EngineInput, "onOpen" | "onTrace" | "onObserve">,
   ) {
     this.#guest = guest;
     this.#descriptors = descriptors;
@@ -47,6 +48,7 @@ export class PathCalls {
     this.#files = files;
     this.#features = features;
     this.#onOpen = onOpen;
+    this.#onObserve = onObserve;
     this.#tracer = onTrace && new PathTracer(guest, descriptors, onTrace);
   }
 
@@ -174,6 +176,16 @@ export class PathCalls {
   }
 
   #lookUp(fd: number, path: number, length: number): Lookup {
+    const found = this.#resolve(fd, path, length);
+    if (this.#onObserve === undefined) return found;
+
+    const isAlias = !this.#features.hasOwnDataPath && this.#descriptors.getDirectory(fd).preopened === PREOPENED[0];
+    if (isAlias && !("node" in found && found.place !== undefined)) this.#onObserve("dataAlias");
+    if ("errno" in found && found.errno === Errno.NotCapable) this.#onObserve("parentFolder");
+    return found;
+  }
+
+  #resolve(fd: number, path: number, length: number): Lookup {
     const { node, preopened } = this.#descriptors.getDirectory(fd);
     const bytes = this.#guest.bytes(path, length);
     this.#guest.charge(bytes.length * FuelCost.pathByte);
