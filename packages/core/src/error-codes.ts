@@ -346,6 +346,7 @@ export type ErrorCode =
   | "PORT_BUSY"
   | "PORT_IN_USE"
   | "PREVIEW_FAILED"
+  | "PREVIEW_WRONG"
   | "PRICE_TOO_HIGH"
   | "PRICE_UNKNOWN"
   | "PROFILE_NOT_FOUND"

@@ -25,6 +25,7 @@ export type ErrorDetailsByCode = {
   JOB_REPORTED: { readonly reasons?: string } | undefined;
   ORDER_FUNDS_MISSING: { readonly token: Hex; readonly balance: Amount; readonly required: Amount } | undefined;
   PREVIEW_FAILED: { readonly cause?: string; readonly exitCode?: number } | undefined;
+  PREVIEW_WRONG: { readonly cause: string };
   PRICE_TOO_HIGH: { readonly price: Amount; readonly allowed: Amount } | undefined;
   QUERY_DECLINED: OfQuery;
   QUERY_OF_OTHER_MARKET: OfQuery;

@@ -8,14 +8,15 @@ import { unpackFile } from "./unpack-file.ts";
 /** Every interpreter that comes with this package. */
 export const runtimes: readonly Runtime[] = described;
 
-/** A script has to ask for an interpreter with a version in its name. */
+/** An interpreter without a version in its name stands for its language. */
 const defaults = runtimes.filter(({ name }) => !/\d/.test(name));
 
 /** One interpreter for each language, without those that only some scripts need. */
 export const languages: readonly Runtime[] = defaults.filter(({ modules }) => modules === undefined);
 
 /**
- * Finds the default interpreter for a script's file name, such as `analysis.py`. `chooseRuntime` also reads its header.
+ * Finds a script's language by its file name, such as `analysis.py`. For Python, that is the 3.11 interpreter, and
+ * `chooseRuntime` finds the one that a job gets.
  *
  * @param files The script and its other files. A script that mentions a module such as `pandas` gets the larger
  *   interpreter that has it.

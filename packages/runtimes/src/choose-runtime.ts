@@ -1,15 +1,16 @@
 import { findRuntime, runtimeOf } from "./catalog.ts";
-import { choosePython } from "./python/header.ts";
+import { choosePython } from "./python/choose-python.ts";
 import { CURRENT_PYTHON, findNamedPython, getCurrentRuntime, getPython } from "./python/versions.ts";
 import type { Runtime } from "./runtime.ts";
 
 /**
- * Finds the interpreter that a job gives a script. Unlike {@link runtimeOf}, it follows a PEP 723 header.
+ * Finds the interpreter that a job gives a script. Python is 3.13, unless only 3.11 meets its PEP 723 header.
  *
  * @param files The script and its other files.
  * @param name A language, such as `python`, for a script with any extension. `python-3.11` and `python-3.13` also choose
  *   the version, whatever the header says.
  * @returns Undefined for programs that need no interpreter, and for unknown types and names.
+ * @throws FatalError `USAGE_RUNTIME` if the header is malformed, or neither version meets it.
  */
 export function chooseRuntime(
   fileName: string,
@@ -29,6 +30,6 @@ export function chooseRuntime(
 
   const hasPandas = byDefault.modules !== undefined;
   const source = new TextDecoder().decode(files.get(fileName));
-  const python = named ?? choosePython({ source, hasPandas });
-  return python === CURRENT_PYTHON ? getCurrentRuntime(hasPandas || name === `${python.name}-pandas`) : byDefault;
+  const python = choosePython({ source, hasPandas, runtime: name });
+  return python === CURRENT_PYTHON.name ? getCurrentRuntime(hasPandas || name === `${python}-pandas`) : byDefault;
 }

@@ -2,7 +2,6 @@
 
 export { findRuntime, languages, runtimeOf, runtimes } from "./catalog.ts";
 export * from "./index.ts";
-export { findOutputWarnings } from "./output-warnings.ts";
 export { choosePython } from "./python/choose-python.ts";
 export { describeVersions, explainScriptError } from "./python/explain-run.ts";
 export { findScriptWarnings } from "./warnings.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createScriptRunner } from "./testing/script-runner.ts";
 
-const { output } = createScriptRunner("analysis.py");
+const { output } = createScriptRunner("analysis.py", "python-3.11");
 
 const TABLE = 'table = "".join(f"{i % 7},{i * i % 13}\\n" for i in range(1000)).encode()';
 /** That table, as liblzma compressed it. */

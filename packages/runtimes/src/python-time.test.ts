@@ -134,7 +134,7 @@ except locale.Error:
   });
 
 describe("pandas 1.5", () => {
-  const { output } = createScriptRunner("analysis.py");
+  const { output } = createScriptRunner("analysis.py", "python-3.11");
 
   test("pandas periods know them too, beside their own", async () => {
     const script =

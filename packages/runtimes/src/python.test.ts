@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createScriptRunner } from "./testing/script-runner.ts";
 
-const { output, failure } = createScriptRunner("analysis.py");
+const { output, failure } = createScriptRunner("analysis.py", "python-3.11");
 
 test("a script finds its data, modules and arguments in the usual places", async () => {
   const script = `

@@ -35,6 +35,7 @@ export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isContractAccount } from "./internal/wallets/is-contract-account.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
 export { canBatchCalls, getWalletCapabilities } from "./internal/wallets/wallet-capabilities.ts";
+export { checkPreview } from "./jobs/check-preview.ts";
 export { type FittedRun, findExceededLimit, fitLimits, isSameLimits, withLimits } from "./jobs/fit-limits.ts";
 export { describeInterpreterChange, getNewerInterpreter, requireSavedInterpreter } from "./jobs/interpreter.ts";
 export { getAutoLimits } from "./jobs/limits.ts";

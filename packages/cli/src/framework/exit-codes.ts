@@ -24,6 +24,7 @@ const noResult: ReadonlySet<string> = new Set([
   "JOB_FAILED",
   "JOB_REPORTED",
   "PREVIEW_FAILED",
+  "PREVIEW_WRONG",
   "RESULT_EMPTY",
   "RESULT_WRONG",
   "RESULT_EXPIRED",

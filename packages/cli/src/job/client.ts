@@ -106,7 +106,7 @@ function openTrackRecords({ home, output }: Context, client: JobClient["client"]
 
 function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {
   return {
-    run: (pkg, { signal = context.signal, headroom } = {}) => preview(pkg, signal, undefined, headroom),
+    run: (pkg, { signal = context.signal, ...options } = {}) => preview(pkg, signal, undefined, options),
     referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
   };
 }

@@ -11,6 +11,7 @@ import { describeVersions } from "@quorate/runtimes/internal";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
 import {
+  checkPreview,
   type FitPackage,
   type FittedRun,
   findExceededLimit,
@@ -19,13 +20,7 @@ import {
   requireOutput,
 } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/internal/jobs";
-import {
-  checkProjectRun,
-  findRunWarnings,
-  previewOwn as preview,
-  previewIsolated,
-  withFileLines,
-} from "@quorate/sdk/internal/node";
+import { previewOwn as preview, previewIsolated, withFileLines } from "@quorate/sdk/internal/node";
 import { hitLimit, measureLimits } from "@quorate/sdk/internal/steps";
 import type { LoadedProgram } from "@quorate/sdk/node";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
@@ -33,6 +28,7 @@ import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";
 import { explainVersions, withAdvice } from "./failure-advice.ts";
 import { adviseOnLimits, adviseOnTopStep, describeFuel, describeRaise } from "./limit-advice.ts";
+import { FLAG_SPELLING } from "./package-options.ts";
 
 export { preview, previewIsolated };
 
@@ -104,7 +100,15 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
  * @throws FatalError `JOB_FAILED` if they would agree on a failure, or couldn't run it
  */
 export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
-  return await requireGood({ pkg, result: await preview(pkg, context.signal) }, {}, context);
+  const fitted = await checkRun({ pkg, result: await preview(pkg, context.signal) }, context.signal);
+  return await requireGood(fitted, {}, context);
+}
+
+function checkRun(fitted: FittedRun, signal: AbortSignal, run: typeof preview = preview): Promise<FittedRun> {
+  return checkPreview(fitted, {
+    run: (pkg, options) => run(pkg, signal, undefined, options),
+    spellOption: FLAG_SPELLING.option,
+  });
 }
 
 export type PreviewContext = {
@@ -166,9 +170,9 @@ async function runWithAutoLimits(
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
     fitLimits({ manifest, files }, autoLimits, {
-      run: (pkg, headroom) => run(pkg, signal, undefined, headroom),
+      run: (pkg, headroom) => run(pkg, signal, undefined, { headroom }),
       onRaise,
-    }).then(checkProjectRun),
+    }).then((fitted) => checkRun(fitted, signal, run)),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>
     output.progress(`it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`);
@@ -192,14 +196,11 @@ export function reportVersions({ pkg, warning }: Omit<FittedRun, "result">, outp
   if (warning !== undefined) output.warn(warning);
 }
 
-/** Says which limits were raised, and whether the program still ran into one. */
-export function reportLimits(from: Package, { pkg, result }: FittedRun, { output }: PreviewContext): void {
+/** Says which limits were raised. */
+export function reportLimits(from: Package, { pkg }: FittedRun, { output }: PreviewContext): void {
   const { limits } = pkg.manifest;
   if (!isSameLimits(from.manifest.limits, limits))
     output.step(`it needs more than the default limits, so it gets ${describeRaise(from.manifest.limits, limits)}`);
-
-  if (result.kind === "ok" && result.wasRefusedMemory)
-    output.warn(`The program ran into --memory ${toSizeFlag(limits.memoryBytes)} and went on. Check its result.`);
 }
 
 /**
@@ -214,7 +215,6 @@ export async function requireGood(
   ifTooHeavy = "Try a machine with more memory, or a smaller input",
   run: typeof preview = preview,
 ): Promise<GoodResult> {
-  for (const warning of await findRunWarnings(pkg, result)) context.output.warn(warning);
   if (result.kind === "ok") return result;
 
   const { limits, tasks } = pkg.manifest;

@@ -11,14 +11,6 @@ export function satisfies(version: string, specifier: string): boolean | undefin
   return results.includes(undefined) ? undefined : !results.includes(false);
 }
 
-/** Whether a specifier needs a later major or minor release than a version's. */
-export function needsNewer(version: string, specifier: string): boolean {
-  return specifier.split(",").some((clause) => {
-    const [, operator = "", release = ""] = CLAUSE.exec(clause.trim()) ?? [];
-    return /^[>=~]/.test(operator) && meetsClause(version, `<${release.split(".", 2).join(".")}`);
-  });
-}
-
 function meetsClause(version: string, clause: string): boolean | undefined {
   const [, operator, release, wildcard] = CLAUSE.exec(clause) ?? [];
   if (operator === undefined || release === undefined) return undefined;

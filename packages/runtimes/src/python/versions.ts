@@ -6,17 +6,14 @@ export type Python = {
   /** The value of the `runtime` option that chooses it. */
   readonly name: "python-3.11" | "python-3.13";
   readonly version: string;
-  /** A `requires-python` that chooses it. */
-  readonly range: string;
   /** What the larger interpreter adds, by name on PyPI. choose-runtime.test.ts asks the interpreters. */
   readonly libraries: ReadonlyMap<string, string>;
 };
 
-/** What a script gets unless it chooses. Published rules hashes depend on that, so it never changes. */
-export const DEFAULT_PYTHON: Python = {
+/** For scripts that ask for it. Its numpy overflows at 32 bits. */
+const OLDER_PYTHON: Python = {
   name: "python-3.11",
   version: "3.11.2",
-  range: "<3.12",
   libraries: new Map([
     ["numpy", "1.24.1"],
     ["pandas", "1.5.3"],
@@ -29,7 +26,6 @@ export const DEFAULT_PYTHON: Python = {
 export const CURRENT_PYTHON: Python = {
   name: "python-3.13",
   version: "3.13.5",
-  range: ">=3.13",
   libraries: new Map([
     ["numpy", "2.6.0"],
     ["pandas", "3.1.2"],
@@ -39,7 +35,7 @@ export const CURRENT_PYTHON: Python = {
 };
 
 /** Oldest first. */
-export const PYTHONS: readonly Python[] = [DEFAULT_PYTHON, CURRENT_PYTHON];
+export const PYTHONS: readonly Python[] = [OLDER_PYTHON, CURRENT_PYTHON];
 
 /** Undefined for the interpreter of another language. */
 export function getPython({ endings, version }: Runtime): Python | undefined {

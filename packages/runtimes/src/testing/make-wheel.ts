@@ -14,5 +14,5 @@ with zipfile.ZipFile(wheel := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archiv
         archive.writestr(name, content)
 print(wheel.getvalue().hex())
 `;
-  return Buffer.from((await createScriptRunner("pack.py").output(script)).trim(), "hex");
+  return Buffer.from((await createScriptRunner("pack.py", "python-3.11").output(script)).trim(), "hex");
 }

@@ -68,7 +68,15 @@ export function encodeInput(
 ): Uint8Array[] {
   const entries = [...files];
   return frame(
-    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps, traces, timeShift },
+    {
+      manifest,
+      statedLimits,
+      files: entries.map(([name, bytes]) => [name, bytes.length]),
+      metered,
+      keeps,
+      traces,
+      timeShift,
+    },
     [...entries.map(([, bytes]) => bytes)],
   );
 }

@@ -42,11 +42,18 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
   const trace = input.traces && isProject ? new Trace() : undefined;
   const observed = new Set<Observation>();
   const watched: EngineInput = {
-    ...input, onOpen: (name) => opened.add(name), onTrace: trace?.add.bind(trace),
+    ...input,
+    onOpen: (name) => opened.add(name),
+    onTrace: trace?.add.bind(trace),
     onObserve: input.traces ? (observation) => observed.add(observation) : undefined,
   };
 
   const result = await (input.manifest.tasks === undefined ? run(watched) : runTasks(watched, run));
   if (result.kind === "report") return result;
-  return { ...result, ...(opened.size > 0 && { openedFiles: [...opened] }), ...(trace && { trace: trace.list() }), ...(observed.size > 0 && { observed: [...observed] }) };
+  return {
+    ...result,
+    ...(opened.size > 0 && { openedFiles: [...opened] }),
+    ...(trace && { trace: trace.list() }),
+    ...(observed.size > 0 && { observed: [...observed] }),
+  };
 }

@@ -69,7 +69,7 @@ export type JobCalls = {
   /**
    * Runs a program once for each task. The same call continues an interrupted batch, and pays for no job twice.
    *
-   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_…`; what `loadProgram` and
    *   `runBatch` throw.
    */
   runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings & WithTables>;
@@ -187,7 +187,8 @@ async function sizeForEstimate({ client, signal, warn }: Call, draft: JobDraft):
   try {
     return await sizeJob(client, pkg, draft, { signal });
   } catch (error) {
-    if (!isQuorateError(error, "PREVIEW_FAILED") && !isQuorateError(error, "RESULT_EMPTY")) throw error;
+    if (!isQuorateError(error) || !["PREVIEW_FAILED", "PREVIEW_WRONG", "RESULT_EMPTY"].includes(error.code))
+      throw error;
     warn(error.message);
     return { pkg };
   }

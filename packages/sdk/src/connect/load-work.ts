@@ -9,7 +9,7 @@ import { runLocally } from "../jobs/local-run.ts";
 import { hashSource } from "../load/hash-source.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { LoadedProgram, LoadOptions } from "../load/types.ts";
-import { findGarbledTexts, findSandboxWarnings, findUnsetValues } from "../load/warnings.ts";
+import { findSandboxWarnings, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 
@@ -66,7 +66,6 @@ async function findWarnings(pkg: LoadedProgram, hasTasks: boolean): Promise<read
   return [
     ...(pkg.sends === undefined ? [] : [pkg.sends]),
     ...(pkg.notes ?? []),
-    ...findGarbledTexts(pkg),
     ...(await findSandboxWarnings(pkg)),
     ...(hasTasks ? [] : findUnsetValues(pkg)),
     ...(hasTypedSeed ? [TYPED_SEED] : []),

@@ -3,8 +3,8 @@ import { previewIsolated, previewOwn } from "../load/preview.ts";
 import type { PackageRunner } from "../programs/preview-package.ts";
 
 /** Runs the caller's own program on this machine. */
-export const run: PackageRunner = (pkg, { signal = new AbortController().signal, headroom } = {}) =>
-  previewOwn(pkg, signal, undefined, headroom);
+export const run: PackageRunner = (pkg, { signal = new AbortController().signal, ...options } = {}) =>
+  previewOwn(pkg, signal, undefined, options);
 
 /**
  * Unlike the command line, a library doesn't download the providers' Node. The cause's message says how to install it.

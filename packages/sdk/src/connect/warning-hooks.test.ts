@@ -1,33 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
+import { sizeBatch } from "../jobs/prepare/size-batch.ts";
 import { sizeJob } from "../jobs/prepare/size-job.ts";
 import { loadProgram } from "../load/load-program.ts";
+import { scriptPackage } from "../testing/script-package.ts";
 import { createWarningHooks } from "./warning-hooks.ts";
 
-async function preview(program: string, source: string): Promise<string> {
-  const warnings: string[] = [];
+async function preview(program: string, source: string): Promise<void> {
   const pkg = await loadProgram({ program, files: { [program]: source } });
-  await sizeJob({ run: runPackage }, pkg, { hooks: createWarningHooks((text) => warnings.push(text)) }, {});
-  return warnings.join("\n");
+  await sizeJob({ run: runPackage }, pkg, { hooks: createWarningHooks(() => {}) }, {});
 }
 
-test("warns before payment exactly when logged lines are left out of the result", async () => {
-  for (const other of ["print(2)", "export default 2", 'quorate.files.write("a", "2")'])
-    assert.match(await preview("a.js", `console.log(1); ${other}`), /console\.log are left out.*use print\(\)/, other);
-  for (const source of ["console.log(1)", "console.error(1); print(2)"])
-    assert.equal(await preview("a.js", source), "");
+test("a wrong result stops a job and a batch before payment", async () => {
+  const source = "console.log(new Date())";
+  await assert.rejects(preview("a.js", source), { code: "PREVIEW_WRONG", details: { cause: "clock" } });
+
+  const batch = { tasks: [{ args: [] }], localRun: true };
+  await assert.rejects(sizeBatch({ run: runPackage }, scriptPackage(source), batch), { code: "PREVIEW_WRONG" });
 });
 
-test("warns about a logged Buffer that is cut off", async () => {
-  assert.match(await preview("a.js", "console.log(Buffer.alloc(51))"), /first 50 bytes/);
-});
-
-test("the error for newer syntax names Python's version", async () => {
-  await assert.rejects(preview("a.py", "type Row = dict"), { code: "PREVIEW_FAILED", message: /Python 3\.11\.2/ });
-});
-
-test("passes on a script's RuntimeWarning, and no other log", async () => {
-  const script = 'import warnings\nwarnings.warn("overflow", RuntimeWarning)\nwarnings.warn("old")\nprint(1)';
-  assert.match(await preview("a.py", script), /^Check the result.*: RuntimeWarning: overflow$/);
+test("a script's error names the option that would help", async () => {
+  const source = 'throw Error("\\nUsage: a.js MONTH")';
+  await assert.rejects(preview("a.js", source), { code: "PREVIEW_FAILED", message: /arguments with args\./ });
 });

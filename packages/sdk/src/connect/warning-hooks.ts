@@ -1,7 +1,7 @@
 import { FailureCause } from "@quorate/core/internal";
 import { requireSuccess } from "../jobs/local-run.ts";
 import type { PrepareHooks } from "../jobs/prepare/types.ts";
-import { explainRunError, findRunWarnings, withFileLines } from "../load/run-warnings.ts";
+import { explainRunError, withFileLines } from "../load/run-warnings.ts";
 import type { FileReport } from "../load/types.ts";
 import { warnAboutTrial } from "./batch.ts";
 
@@ -13,11 +13,10 @@ export function createWarningHooks(warn: (message: string) => void, tables?: rea
       if (fitted.warning !== undefined) warn(fitted.warning);
 
       const result = await withFileLines(fitted.result, tables);
-      for (const warning of await findRunWarnings(pkg, result)) warn(warning);
       if (result.kind !== "failed") return;
 
-      const versions = await explainRunError(pkg, result.diagnostics);
-      if (versions !== undefined) requireSuccess({ ...result, diagnostics: `${versions}\n${result.diagnostics}` });
+      const advice = await explainRunError(pkg, result.diagnostics);
+      if (advice !== undefined) requireSuccess({ ...result, diagnostics: `${advice}\n${result.diagnostics}` });
       if (result.cause === FailureCause.NonZeroExit && tables !== undefined) requireSuccess(result);
     },
 
@@ -25,10 +24,9 @@ export function createWarningHooks(warn: (message: string) => void, tables?: rea
       const trial = await run();
       if (trial.warning !== undefined) warn(trial.warning);
       warnAboutTrial(trial, warn);
-      for (const warning of await findRunWarnings(trial.pkg, trial.result)) warn(warning);
 
-      const versions = await explainRunError(trial.pkg, trial.tried.map(({ said }) => said).join("\n"));
-      if (versions !== undefined) warn(versions);
+      const advice = await explainRunError(trial.pkg, trial.tried.map(({ said }) => said).join("\n"));
+      if (advice !== undefined) warn(advice);
     },
   };
 }

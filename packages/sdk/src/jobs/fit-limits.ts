@@ -172,7 +172,7 @@ export function findExceededLimit(result: RunResult): keyof RunLimits | undefine
 }
 
 /** The highest value that a limit gets automatically. */
-function getTopStep(name: keyof RunLimits): number {
+export function getTopStep(name: keyof RunLimits): number {
   return Math.max(...STEPS[name]);
 }
 

@@ -14,7 +14,7 @@ import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
 import { mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { describeFailure } from "../internal/describe-failure.ts";
-import { type Headroom, previewPackage } from "../programs/preview-package.ts";
+import { type PreviewOptions, previewPackage } from "../programs/preview-package.ts";
 import { hashLocalResult } from "../requester/results/result-hash.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import { updateRecord } from "../requester/storage/update-record.ts";
@@ -33,14 +33,14 @@ export async function runLocally(
   client: Pick<JobClient, "run">,
   pkg: Package,
   signal?: AbortSignal,
-  headroom?: Headroom,
+  options: PreviewOptions = {},
 ): Promise<RunResult> {
   const { run } = client;
   const queue = queues.get(run ?? previewPackage) ?? createSemaphore(MAX_LOCAL_RUNS);
   queues.set(run ?? previewPackage, queue);
 
   const leave = await queue.enter(signal);
-  return previewPackage(pkg, { signal, run, headroom }).finally(leave);
+  return previewPackage(pkg, { ...options, signal, run }).finally(leave);
 }
 
 /**

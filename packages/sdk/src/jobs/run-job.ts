@@ -27,7 +27,7 @@ const lastStarted = new WeakMap<RunStore, { readonly jobId: Hex; readonly result
  * panel runs it, within the total that `confirm` was shown. After a crash or an abort, the same call continues, and
  * pays for no job twice.
  *
- * @throws Before any payment: `PREVIEW_FAILED`, `RESULT_EMPTY`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `FUNDS_MISSING`,
+ * @throws Before any payment: `PREVIEW_…`, `RESULT_EMPTY`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `FUNDS_MISSING`,
  *   `DRAW_REFUSED`, `TOO_FEW_OFFERS`, `RUN_DECLINED`, `RUN_UNMATCHED`. Without a result: `JOB_FAILED`,
  *   `JOB_INCONCLUSIVE`, `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call again.
  */

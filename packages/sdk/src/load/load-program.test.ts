@@ -14,7 +14,6 @@ import { join } from "node:path";
 import { after, describe, it } from "node:test";
 import { loadProgram } from "./load-program.ts";
 import type { LoadedProgram, ProgramSource } from "./types.ts";
-import { findGarbledTexts } from "./warnings.ts";
 
 describe("loadProgram", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate files "));
@@ -53,21 +52,6 @@ describe("loadProgram", () => {
     assert.equal((await load({ limits: { wallTimeMs: 600_000 } })).manifest.limits.fuel, 10 ** 12);
     for (const limits of [{ wallTimeMs: 8 * 86_400_000 }, { memoryBytes: 2 ** 33 }])
       await assert.rejects(load({ limits }), { code: "MANIFEST_MALFORMED" });
-  });
-
-  it("warns of a text that isn't UTF-8", async () => {
-    const data = [
-      write("ansi.csv", Buffer.from("M\xfcller", "latin1")),
-      write("sheet.txt", Buffer.from("\ufeffMüller", "utf16le")),
-      write("plain.csv", "Müller"),
-      write("photo.png", Uint8Array.of(0x89, 0x50)),
-    ];
-    const warnings = findGarbledTexts(await load({ data }));
-    assert.deepEqual(
-      warnings.map((text) => text.split(" ")[0]),
-      ["ansi.csv", "sheet.txt"],
-    );
-    assert.match(`${warnings[0]}`, /table: {"encoding":"windows-1252"}/);
   });
 
   it("keeps the folders of files that share a name, and refuses one path twice", async () => {

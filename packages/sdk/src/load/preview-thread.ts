@@ -2,8 +2,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { Package } from "@quorate/core";
 import { runPackageCached } from "@quorate/sandbox/node";
-import type { Headroom } from "../programs/preview-package.ts";
+import type { PreviewOptions } from "../programs/preview-package.ts";
 import { cacheFolder } from "./cache-folder.ts";
 
-const { pkg, headroom } = workerData as { readonly pkg: Package; readonly headroom?: Headroom };
-parentPort?.postMessage(await runPackageCached(pkg, cacheFolder(), { headroom }));
+const { pkg, preview } = workerData as { readonly pkg: Package; readonly preview: PreviewOptions };
+parentPort?.postMessage(await runPackageCached(pkg, cacheFolder(), preview));

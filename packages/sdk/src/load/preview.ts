@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { isQuorateError, type Package, ReportCode } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/internal/node";
-import type { Headroom } from "../programs/preview-package.ts";
+import type { PreviewOptions } from "../programs/preview-package.ts";
 import { cacheFolder } from "./cache-folder.ts";
 
 /** A thread has to load the engine and compile the interpreter, which providers have ready. */
@@ -42,34 +42,35 @@ export async function previewIsolated(
  * on Windows or before the providers' Node.js version is installed.
  *
  * @param isolated Replaces the isolated process, for tests.
- * @param headroom As in the sandbox's `runPackage`.
  * @returns What an honest provider would vote.
  */
 export async function previewOwn(
   pkg: Package,
   signal: AbortSignal,
   isolated: typeof runIsolated = runIsolated,
-  headroom?: Headroom,
+  preview: PreviewOptions = {},
 ): Promise<RunResult> {
   try {
-    return await previewIsolated(pkg, signal, (given, options) =>
-      isolated(given, { ...options, ...(headroom && { headroom }) }),
-    );
+    return await previewIsolated(pkg, signal, (given, options) => isolated(given, { ...options, ...preview }));
   } catch (error) {
     if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
-    return await inThread(pkg, signal, headroom);
+    return await inThread(pkg, signal, preview);
   }
 }
 
 /** A worker thread can have as much stack as a provider's process, and can be terminated. */
-async function inThread({ manifest, files }: Package, signal: AbortSignal, headroom?: Headroom): Promise<RunResult> {
+async function inThread(
+  { manifest, files }: Package,
+  signal: AbortSignal,
+  preview: PreviewOptions,
+): Promise<RunResult> {
   const entry = new URL("./preview-thread.ts", import.meta.url);
   const { engine, limits } = manifest;
   const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
   const resourceLimits = { stackSizeMb, codeRangeSizeMb: THREAD_CODE_MIB };
   // The caller's own flags, such as --input-type, may be invalid for a thread.
   const thread = new Worker(entry, {
-    workerData: { pkg: { manifest, files }, headroom },
+    workerData: { pkg: { manifest, files }, preview },
     execArgv: [],
     resourceLimits,
   });

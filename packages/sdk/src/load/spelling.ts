@@ -6,6 +6,8 @@ const TOP_LEVEL = ["data", "args", "runtime", "settings", "project", "stdin", "e
 /** Spells options as the members of a `ProgramSource`. */
 export const SOURCE_SPELLING: OptionSpelling = {
   option(name, value) {
+    if (name === "memory") return "limits.memoryBytes";
+
     const isTopLevel = TOP_LEVEL.includes(name);
     if (value === undefined) return isTopLevel ? name : `table.${name}`;
     if (name === "runtime") return `runtime: ${JSON.stringify(value)}`;

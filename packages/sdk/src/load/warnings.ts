@@ -1,6 +1,4 @@
-import { isUtf8 } from "node:buffer";
-import { ownFiles, type Package } from "@quorate/core/internal";
-import { decodeName, readProject } from "@quorate/sandbox/internal/project";
+import type { Package } from "@quorate/core/internal";
 import { importRuntimes } from "./import-runtimes.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadedProgram, OptionSpelling } from "./types.ts";
@@ -13,32 +11,6 @@ export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
 /** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
 export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
   return (await importRuntimes())?.findScriptWarnings(pkg) ?? [];
-}
-
-/**
- * Warns about files that a program may misread. Most programs assume UTF-8, which spreadsheets often don't write, and
- * few can read workbooks.
- */
-export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOURCE_SPELLING): readonly string[] {
-  const { manifest, files } = pkg;
-  // Other languages can be told the encoding.
-  const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
-  const own = ownFiles(pkg);
-  // A project brings its own libraries.
-  const isProject = readProject(pkg) !== undefined;
-  const readsWorkbooks = isProject || own.some((name) => /(^|\/)openpyxl/.test(name));
-  return own.flatMap((name) => {
-    if (WORKBOOK.test(name) && !readsWorkbooks)
-      return (
-        `${name} is a workbook, and the program gets it as it is. ` +
-        `To give it one sheet as CSV, add ${option("sheet", "NAME")}.`
-      );
-    if (!TEXT.test(name) || isUtf8(files.get(name) as Uint8Array)) return [];
-    return (
-      `${isProject ? decodeName(name) : name} isn't UTF-8 text, so the program ${finds} its letters garbled. ` +
-      `Save it as UTF-8, or name its encoding, such as ${option("encoding", "windows-1252")}.`
-    );
-  });
 }
 
 /**

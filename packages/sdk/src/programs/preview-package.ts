@@ -4,7 +4,13 @@ import type { RunOptions, RunResult } from "@quorate/sandbox";
 /** The higher limits that a preview lets a program use. */
 export type Headroom = NonNullable<RunOptions["headroom"]>;
 
-/** A function like the sandbox's `runPackage`. If it passes `headroom` on, a preview finds its limits in fewer runs. */
+/** How a preview's run may differ from a provider's. */
+export type PreviewOptions = Pick<RunOptions, "headroom" | "timeShift">;
+
+/**
+ * A function like the sandbox's `runPackage`. It should pass its options on: with them, a preview finds its limits in
+ * fewer runs, and sees whether a result depends on the clock.
+ */
 export type PackageRunner = (pkg: Package, options?: RunOptions) => Promise<RunResult>;
 
 /**
@@ -22,10 +28,9 @@ export async function previewPackage(
   options: {
     readonly signal?: AbortSignal | undefined;
     readonly run?: PackageRunner | undefined;
-    readonly headroom?: Headroom | undefined;
-  } = {},
+  } & PreviewOptions = {},
 ): Promise<RunResult> {
   const run: PackageRunner = options.run ?? (await import("@quorate/sandbox")).runPackage;
-  const { signal, headroom } = options;
-  return run(pkg, { ...(signal && { signal }), ...(headroom && { headroom }) });
+  const { signal, headroom, timeShift } = options;
+  return run(pkg, { ...(signal && { signal }), ...(headroom && { headroom }), ...(timeShift && { timeShift }) });
 }

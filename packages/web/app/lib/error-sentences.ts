@@ -83,6 +83,16 @@ const sentences: readonly Sentence[] = [
     codes: /^WALLET_NOT_DETERMINISTIC$/,
     text: "Your wallet signs differently each time, so no key can be made from its signature.",
   },
+  {
+    codes: /^PREVIEW_WRONG$/,
+    text: ({ cause }) => {
+      if (cause === "clock")
+        return "The result depends on today's date, but providers' clocks always show January 1, 2000. Give the program the date as an argument.";
+      if (cause === "encoding")
+        return "A file isn't UTF-8 text, and the program garbles its letters. Save it as UTF-8, and add it again.";
+      return "The preview shows that the result would be wrong. The details say why, and what to change.";
+    },
+  },
   { codes: /^RUN_LOCKED$/, text: "Another tab is working on this. Let it finish, or close it." },
   {
     codes: /^(RESULT_NOT_DELIVERED|RESULT_MISMATCH)$/,

@@ -6,7 +6,7 @@ import { askWorker } from "./ask-worker.ts";
 export type TriedRun = RunResult | { readonly kind: "out-of-time" } | { readonly kind: "stopped" };
 
 /** What the worker is asked to run. */
-export type RunTask = { readonly pkg: Package } & Pick<RunOptions, "headroom">;
+export type RunTask = { readonly pkg: Package } & Omit<RunOptions, "signal">;
 
 /** An idle worker, kept because compiling its interpreters again would take seconds. */
 let resting: { readonly worker: Worker; readonly timer: ReturnType<typeof setTimeout> } | undefined;
@@ -24,7 +24,7 @@ export async function run(
   pkg: Package,
   signal: AbortSignal,
   onStart: () => void = () => {},
-  headroom?: RunOptions["headroom"],
+  options: Omit<RunOptions, "signal"> = {},
 ): Promise<TriedRun> {
   const worker = takeWorker();
   const timeout = new AbortController();
@@ -32,7 +32,7 @@ export async function run(
   try {
     const result = await askWorker<RunTask, RunResult>(
       worker,
-      { pkg, headroom },
+      { pkg, ...options },
       {
         signal: AbortSignal.any([signal, timeout.signal]),
         onStart() {
@@ -56,9 +56,14 @@ export async function run(
 /** {@link run} for the SDK's workflows. A timeout is a report, so it says nothing about the providers' result. */
 export async function runInWorker(
   pkg: Package,
-  { signal = new AbortController().signal, onStart, headroom }: RunOptions & { readonly onStart?: () => void } = {},
+  {
+    signal = new AbortController().signal,
+    onStart,
+    headroom,
+    timeShift,
+  }: RunOptions & { readonly onStart?: () => void } = {},
 ): Promise<RunResult> {
-  const result = await run(pkg, signal, onStart, headroom);
+  const result = await run(pkg, signal, onStart, { headroom, timeShift });
   if (result.kind === "stopped") throw signal.reason;
   if (result.kind !== "out-of-time") return result;
   const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: pkg.manifest.limits.wallTimeMs };

@@ -7,7 +7,7 @@ import type { RunTask } from "./run.ts";
 /** Interpreters that are compiled, with the memory that they were compiled for. */
 const compiled = new Set<string>();
 
-serveTask<RunTask, RunResult>(async ({ pkg, headroom }, onStart) => {
+serveTask<RunTask, RunResult>(async ({ pkg, headroom, timeShift }, onStart) => {
   const whole = await interpreted(pkg);
   const memoryBytes = Math.max(whole.manifest.limits.memoryBytes, headroom?.memoryBytes ?? 0);
   const interpreter = `${whole.manifest.program} ${memoryBytes}`;
@@ -21,5 +21,5 @@ serveTask<RunTask, RunResult>(async ({ pkg, headroom }, onStart) => {
     compiled.add(interpreter);
   }
   onStart();
-  return await previewPackage(whole, { headroom });
+  return await previewPackage(whole, { headroom, timeShift });
 });

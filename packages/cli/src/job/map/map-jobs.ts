@@ -30,6 +30,7 @@ import type { Context } from "../../framework/context.ts";
 import { Interrupted } from "../../framework/exit-codes.ts";
 import { parseInteger } from "../../input/units.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
+import { FLAG_SPELLING } from "../../package/package-options.ts";
 import { reportVersions } from "../../package/preview.ts";
 import { connectForJobs } from "../client.ts";
 import { explainCap, getDefaultCap } from "../request/default-cap.ts";
@@ -177,6 +178,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
   return {
     load: async () => ({ pkg, autoLimits: pkg.autoLimits }),
     batch: { fingerprint: identity.work, maxPerJob },
+    spellOption: FLAG_SPELLING.option,
     async showTrial(tasks, run) {
       context.output.progress(`running ${pluralize(tasks, "task")} here first`);
       await showTrial(context, map, wanted, await run());

@@ -4,12 +4,12 @@ import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk
 import { certificateWording } from "@quorate/sdk/internal/certificate-wording";
 import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { FrontEnd, JobRequest, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
-import { checkProjectRun, findRunWarnings, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
+import { checkProjectRun, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
-import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
+import { FLAG_SPELLING, getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import {
   checkStartup,
   getShortResult,
@@ -62,7 +62,6 @@ export async function loadJob(context: Context, program: string, options: Reques
 
   const failure = getStartupWarning(pkg, seen);
   if (failure !== undefined) output.warn(failure);
-  for (const text of seen === undefined ? [] : await findRunWarnings(pkg, seen)) output.warn(text);
 
   // `job request` has no preview, but still compares the result of a short program.
   const result = options.preview === undefined ? await getShortResult(pkg, seen, signal) : undefined;
@@ -88,6 +87,7 @@ export function toJobRequest(
       output.step(`this list was locked for ${wanted}, so that version draws`);
       return (await loadJob(context, wanted, options)).work;
     },
+    spellOption: FLAG_SPELLING.option,
     showPreview: (pkg, fit) => showPreview(context, job, pkg, fit),
     confirmPlan(plan, providers) {
       if (options.price === undefined) showSuggestedPrice(context, plan.options, token);

@@ -39,7 +39,7 @@ export async function previewJob(
   const { limits } = sized.pkg.manifest;
   const cost = isSameLimits(limits, pkg.manifest.limits) ? defaultCost : describeCost(context, sized.pkg);
 
-  const { output: bytes, openedFiles: _, trace: _trace, ...result } = sized.result;
+  const { output: bytes, openedFiles: _, trace: _trace, observed: _observed, ...result } = sized.result;
   const { output, files } = readProgramResult(bytes);
   const { elapsedMs, fuel, memoryBytes } = result.usage;
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;

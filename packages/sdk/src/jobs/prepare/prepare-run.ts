@@ -31,7 +31,7 @@ export type Preparation = {
 /**
  * Validates, sizes and prices a new run, checks its seed, and has it confirmed. It uploads and sends nothing.
  *
- * @throws FatalError `INVALID_REQUEST_…`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `PREVIEW_FAILED`, `DRAW_REFUSED`;
+ * @throws FatalError `INVALID_REQUEST_…`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `PREVIEW_…`, `DRAW_REFUSED`;
  *   RetryableError `PRICE_UNKNOWN`
  */
 export async function prepareRun(

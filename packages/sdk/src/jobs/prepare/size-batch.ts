@@ -10,10 +10,11 @@ import {
   sampleTasks,
   type TriedTask,
 } from "../../tasks/trial.ts";
+import { checkPreview } from "../check-preview.ts";
 import type { JobClient } from "../client.ts";
 import { type FitLimitsOptions, fitLimits } from "../fit-limits.ts";
 import { requireSuccess, runLocally } from "../local-run.ts";
-import { checkProjectRun } from "../project-check.ts";
+import type { Rerun } from "../wrong-results/types.ts";
 import type { BatchDraft, SizedWork, TaskTrial } from "./types.ts";
 
 type Batch = Pick<BatchDraft, "tasks" | "perJob" | "maxPerJob" | "localRun" | "autoLimits" | "hooks">;
@@ -24,7 +25,7 @@ const START_MS = 1_000;
 /**
  * Runs a few tasks here, to find a job's limits and how many tasks fit into it.
  *
- * @throws FatalError `PREVIEW_FAILED` if none of them gives a result.
+ * @throws FatalError `PREVIEW_FAILED` if none of them gives a result, `PREVIEW_WRONG`.
  */
 export async function sizeBatch(
   client: Pick<JobClient, "run">,
@@ -66,7 +67,7 @@ export function describeFailures(tried: readonly TriedTask[]): readonly string[]
 async function tryTasks(
   client: Pick<JobClient, "run">,
   pkg: Package,
-  { tasks, autoLimits = {} }: Batch,
+  { tasks, autoLimits = {}, hooks }: Batch,
   numbers: readonly number[],
   signal: AbortSignal | undefined,
 ): Promise<TaskTrial> {
@@ -74,9 +75,13 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const run: FitLimitsOptions["run"] = async (raised, headroom) =>
-    withNeedsPerTask(await runLocally(client, buildTrialPackage(raised, sample), signal, headroom), sample.length);
-  const fitted = checkProjectRun(await fitLimits(pkg, raisable, { run, findExceeded: findExceededByTasks }));
+  const run: Rerun = (given, options) => runLocally(client, given, signal, options);
+  const runRaised: FitLimitsOptions["run"] = async (raised, headroom) =>
+    withNeedsPerTask(await run(buildTrialPackage(raised, sample), { headroom }), sample.length);
+  const sized = await fitLimits(pkg, raisable, { run: runRaised, findExceeded: findExceededByTasks });
+
+  const trial = { ...sized, pkg: buildTrialPackage(sized.pkg, sample) };
+  const fitted = { ...(await checkPreview(trial, { run, spellOption: hooks?.spellOption })), pkg: sized.pkg };
   signal?.throwIfAborted();
 
   return { ...fitted, tried: fitted.result.kind === "ok" ? readTrialResults(fitted.result, numbers) : [] };

@@ -1,17 +1,18 @@
 import { type Package, ReportCode } from "@quorate/core/internal";
+import { checkPreview } from "../check-preview.ts";
 import type { JobClient } from "../client.ts";
 import { type FitLimitsOptions, type FittedRun, fitLimits, isSameLimits } from "../fit-limits.ts";
 import type { AutoLimits } from "../limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
-import { checkProjectRun } from "../project-check.ts";
 import { requireOutput } from "../require-output.ts";
 import type { RunOptions } from "../types.ts";
+import type { Rerun } from "../wrong-results/types.ts";
 import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
 
 /**
  * Runs a job's program here, with its automatic limits raised as far as it needs.
  *
- * @throws FatalError `PREVIEW_FAILED`, `RESULT_EMPTY`
+ * @throws FatalError `PREVIEW_FAILED`, `PREVIEW_WRONG`, `RESULT_EMPTY`
  */
 export async function sizeJob(
   client: Pick<JobClient, "run">,
@@ -21,16 +22,19 @@ export async function sizeJob(
 ): Promise<SizedWork> {
   if (localRun === false) return { pkg, jobs: 1 };
 
+  const run: Rerun = (given, options) => runLocally(client, given, signal, options);
+  const check = (fitted: FittedRun): Promise<FittedRun> =>
+    checkPreview(fitted, { run, spellOption: hooks?.spellOption });
+
   if (localRun !== true) {
-    requireSuccess(checkProjectRun({ pkg, result: localRun }).result);
+    requireSuccess((await check({ pkg, result: localRun })).result);
     requireOutput(localRun);
     return { pkg, jobs: 1, result: localRun };
   }
 
   const findLimits = async (hasHeadroom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
-    const run: FitLimitsOptions["run"] = (raised, headroom) =>
-      runLocally(client, raised, signal, hasHeadroom ? headroom : undefined);
-    return checkProjectRun(await fitLimits(pkg, autoLimits, { run, onRaise }));
+    const runRaised: FitLimitsOptions["run"] = (raised, headroom) => run(raised, hasHeadroom ? { headroom } : {});
+    return await check(await fitLimits(pkg, autoLimits, { run: runRaised, onRaise }));
   };
   let fitting: Promise<FittedRun> | undefined;
   const fit: FitPackage = (onRaise) => {

@@ -10,6 +10,7 @@ import type { Identities, Match } from "../find/match-runs.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
 import type { RunParameters } from "../types.ts";
+import type { SpellOption } from "../wrong-results/types.ts";
 
 /** Parameters before preparation. Without a price, the run gets the suggested one. */
 export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
@@ -74,6 +75,8 @@ export type TaskTrial = FittedRun & { readonly tried: readonly TriedTask[] };
 
 /** Lets a front end show a preparation, and stop it in its own words by throwing. No hook can skip a check. */
 export type PrepareHooks = {
+  /** Spells the options that a check's error names. Default: as in the SDK. */
+  readonly spellOption?: SpellOption;
   /** Wraps the local run of a job. */
   readonly showPreview?: (pkg: Package, fit: FitPackage) => Promise<unknown>;
   /** Wraps the local run of so many sample tasks. */

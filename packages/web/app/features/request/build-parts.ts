@@ -87,5 +87,5 @@ async function applyHeader(parts: Parts): Promise<Parts> {
 
   // The preview and the payment need this module too, and report a failed download.
   const module = await import("./choose-python.ts").catch(() => undefined);
-  return module?.withPython(parts) ?? parts;
+  return module?.tryPython(parts) ?? parts;
 }

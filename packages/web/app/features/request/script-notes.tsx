@@ -1,15 +1,10 @@
 import { programHashOf } from "@quorate/core/internal";
 import { findSettingWarnings, programOfHash } from "@quorate/programs/internal";
-import {
-  describeVersions,
-  explainScriptError,
-  findOutputWarnings,
-  findScriptWarnings,
-} from "@quorate/runtimes/internal";
+import { describeVersions, explainScriptError, findScriptWarnings } from "@quorate/runtimes/internal";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
-import { withPython } from "./choose-python.ts";
+import { tryPython } from "./choose-python.ts";
 import type { Parts } from "./draft.ts";
 import styles from "./request.module.css";
 
@@ -21,10 +16,10 @@ export default function ScriptNotes({
   readonly parts: Parts;
   readonly run: TriedRun | undefined;
 }): ReactNode {
-  const pkg = useMemo(() => withPython(parts), [parts]);
-  const versions = useMemo(() => describeVersions(pkg), [pkg]);
+  const pkg = useMemo(() => tryPython(parts), [parts]);
+  const versions = useMemo(() => pkg && describeVersions(pkg), [pkg]);
   const warnings = useMemo(
-    () => [findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat(),
+    () => (pkg ? [findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat() : []),
     [pkg, run],
   );
 
@@ -47,12 +42,5 @@ function findReadyWarnings(parts: Parts): readonly string[] {
 }
 
 function findRunWarnings(parts: Parts, run: TriedRun | undefined): readonly string[] {
-  if (run?.kind === "failed") return [explainScriptError(parts, run.diagnostics) ?? []].flat();
-  if (run?.kind !== "ok") return [];
-  if (!run.wasLogOmitted) return findOutputWarnings(parts, run.output, run.diagnostics);
-  // Ready programs log a summary on purpose.
-  if (programOfHash(programHashOf(parts)) !== undefined) return [];
-  return [
-    "Lines from console.log are left out of the result, because the program also prints, returns a result or writes a file. To keep them, use print. For logs that are only for you, use console.error.",
-  ];
+  return run?.kind === "failed" ? [explainScriptError(parts, run.diagnostics) ?? []].flat() : [];
 }

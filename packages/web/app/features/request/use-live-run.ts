@@ -3,6 +3,7 @@ import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
   buildTrialPackage,
+  checkPreview,
   fitTasks,
   readTrialResults,
   renameFiles,
@@ -86,7 +87,9 @@ export function useLiveRun(
         named = renameFiles(named, kept);
       }
 
-      const result = await run(some === undefined ? named : buildTrialPackage(named, some));
+      const pkg = some === undefined ? named : buildTrialPackage(named, some);
+      const result = await run(pkg);
+      await checkPreview({ pkg, result }, { run: (again, options) => runInWorker(again, { ...options, signal }) });
       signal.throwIfAborted();
 
       const isOutOfTime = result.kind === "report" && result.code === ReportCode.WallTime;
