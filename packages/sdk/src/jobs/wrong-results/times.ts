@@ -32,14 +32,14 @@ export async function findClockFault({ pkg, result, run, spell }: Suspect, nowMs
   if (difference === undefined) return undefined;
 
   // A rate magnifies the rounding of its duration. Unlike an age, it's then the same in 2006 as today.
-  const isClose = (await compareRuns(result, today, mayBeRounding)) === undefined;
-  if (isClose && (await compareRuns(await runAt(CONTROL_MS), today)) === undefined) return undefined;
+  const large = await compareRuns(result, today, mayBeRounding);
+  if (large === undefined && (await compareRuns(await runAt(CONTROL_MS), today)) === undefined) return undefined;
 
   const date = new Date(nowMs).toISOString().slice(0, 10);
   return {
     cause: "clock",
     message:
-      `The result depends on the clock, which is fixed at January 1, 2000 so that providers agree: ${difference}. ` +
+      `The result depends on the clock, which is fixed at January 1, 2000 so that providers agree: ${large ?? difference}. ` +
       `Pass the date as an argument, such as ${spell("args", date)}, and use that in place of the clock. ` +
       "Write logs with timestamps to standard error.",
   };
