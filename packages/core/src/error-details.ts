@@ -12,6 +12,8 @@ type TokenShortfall = { readonly token?: Hex; readonly found?: Amount; readonly 
 /** The details of the errors that programs act on. With `| undefined`, some errors of that code have none. */
 export type ErrorDetailsByCode = {
   BATCH_CHANGED: Partial<OfJob> | undefined;
+  /** The indexes of the first and the last task that this job has left. */
+  BATCH_OUTDATED: { readonly first: number; readonly last: number } | undefined;
   BUDGET_EXCEEDED: { readonly needed?: Amount; readonly available?: Amount } | undefined;
   BUDGET_TOO_LOW: { readonly needed?: Amount; readonly maxTotal?: Amount } | undefined;
   FEE_ABOVE_LIMIT: { readonly maxFeePerGas: Amount; readonly limit: Amount; readonly gas: string };

@@ -19,7 +19,7 @@ export { openTrackRecordFile } from "./connect/track-record-file.ts";
 export { withDrawnSeed } from "./draws/seed-placeholders.ts";
 export { download } from "./internal/download.ts";
 export { adviseOption } from "./jobs/advise-option.ts";
-export { CHANGED_READING } from "./jobs/find/find-batch.ts";
+export { isUnhashed, LOADER_VERSION } from "./jobs/find/call-hash.ts";
 export { matchRuns } from "./jobs/find/match-runs.ts";
 export { checkProjectRun, NOT_CHECKED } from "./jobs/project-check.ts";
 export { getIdentities } from "./jobs/to-draft.ts";

@@ -37,7 +37,7 @@ export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
 export { canBatchCalls, getWalletCapabilities } from "./internal/wallets/wallet-capabilities.ts";
 export { checkPreview } from "./jobs/check-preview.ts";
 export { type FittedRun, findExceededLimit, fitLimits, isSameLimits, withLimits } from "./jobs/fit-limits.ts";
-export { describeInterpreterChange, getNewerInterpreter, requireSavedInterpreter } from "./jobs/interpreter.ts";
+export { describeInterpreterChange, getNewerInterpreter } from "./jobs/interpreter.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
 export { type JobSettings, openJobClient } from "./jobs/open-job-client.ts";
 export { getDrawSettings, lockDraw } from "./jobs/prepare/draw.ts";

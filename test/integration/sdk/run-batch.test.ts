@@ -117,6 +117,42 @@ describe("runBatch", { timeout: 600_000 }, () => {
     assert.equal(await countOpened(), 3);
   });
 
+  it("collects its paid jobs once its package has changed, and requests no first or second panel", async (t) => {
+    const misbehave: Misbehave = ({ pkg }) =>
+      pkg.manifest.tasks?.[0]?.args[0] === "a" ? undefined : { runs: lie(pkg) };
+    const { client, parameters, countOpened } = await setUp(t, 3, ["a", "b", "c"], misbehave);
+    const begun = { ...parameters, fingerprint: "a page's" };
+
+    const stop = new AbortController();
+    const onEvent = ({ type, ...event }: BatchEvent): void =>
+      void (type === "opened" && "number" in event && event.number === 1 && stop.abort());
+    await assert.rejects(runBatch(client, begun, { signal: stop.signal, onEvent, concurrency: 1 }), {
+      name: "AbortError",
+    });
+
+    // The check has to use the paid package, or it would blame the first job's providers.
+    const updated = { ...begun, package: lie(smallPackage(PROGRAM).package), sampleRate: 1, retry: true };
+    for (const _ of ["first", "again"]) {
+      const batch = await runBatch(client, updated, { confirm: () => assert.fail("It asks to pay.") });
+      assert.deepEqual([readWords(batch), await countOpened()], [["a", undefined, undefined], 2]);
+      assert.deepEqual(readCodes(batch), ["BATCH_OUTDATED", "BATCH_OUTDATED"]);
+      assert.match(String(batch.problems[1]?.error), /tasks\[2\]/);
+      assert.match(String(batch.warnings), /read differently/);
+    }
+  });
+
+  it("starts over if its package has changed before it paid", async (t) => {
+    const { client, parameters, countOpened } = await setUp(t, 3, ["a"]);
+    const begun = { ...parameters, fingerprint: "a page's" };
+
+    const stop = new AbortController();
+    const onProgress: BatchOptions["onProgress"] = ({ jobs }) => void (0 in jobs && stop.abort());
+    await assert.rejects(runBatch(client, begun, { signal: stop.signal, onProgress }), { name: "AbortError" });
+
+    const batch = await runBatch(client, { ...begun, package: lie(smallPackage(PROGRAM).package, "new") });
+    assert.deepEqual([readWords(batch), batch.warnings, await countOpened()], [["new"], undefined, 1]);
+  });
+
   it("doesn't take another batch's results from a shared cache", async (t) => {
     const { client, parameters, countOpened } = await setUp(t, 3, []);
     const saved = new Map<number, readonly TaskResult[]>();

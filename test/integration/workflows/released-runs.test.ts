@@ -103,7 +103,12 @@ describe("on a live market", () => {
   function removeCallHashes(home: string): void {
     for (const file of globSync("**/{call,known}-*.json", { cwd: home })) rmSync(join(home, file));
     for (const file of globSync("**/{job-*,batch-*,map}.json", { cwd: home })) {
-      const { callHash: _callHash, call: _call, ...saved } = JSON.parse(readFileSync(join(home, file), "utf8"));
+      const {
+        callHash: _callHash,
+        call: _call,
+        loader: _loader,
+        ...saved
+      } = JSON.parse(readFileSync(join(home, file), "utf8"));
       writeFileSync(join(home, file), JSON.stringify(saved));
     }
   }
@@ -132,23 +137,16 @@ describe("on a live market", () => {
     await assert.rejects(quorate.runJob({ ...script, id: `saved:job-id-${"0".repeat(32)}` }), { code: "RUN_UNKNOWN" });
   });
 
-  it("a batch stays on its Python, although its script's header now chooses another", async (t) => {
+  it("an unpaid batch starts over under its id, although its call has another hash now", async (t) => {
     const { home, quorate } = await setUpSdk(t);
-    const script = '# /// script\n# requires-python = ">=3.13"\n# ///\nimport sys\nprint(sys.version_info.minor)';
-    const batch = { id: "minor", program: "a.py", files: { "a.py": script }, maxPrice: "1", spares: 0, tasks: [{}] };
+    const batch = { id: "May", program: "a.js", files: { "a.js": "print(1)" }, maxPrice: "1", spares: 0, tasks: [{}] };
 
     const stop = new AbortController();
     const stopAtOnce = { signal: stop.signal, onProgress: () => stop.abort() };
-    await assert.rejects(quorate.runBatch({ ...batch, runtime: "python-3.11" }, stopAtOnce), { name: "AbortError" });
+    await assert.rejects(quorate.runBatch(batch, stopAtOnce), { name: "AbortError" });
     removeCallHashes(home);
 
-    const { code, message } = await quorate.runBatch(batch).then(
-      () => assert.fail(),
-      (error) => error,
-    );
-    assert.equal(code, "BATCH_CHANGED");
-    for (const id of [/saved:[\w-]+/.exec(message)?.[0] ?? assert.fail(message), batch.id])
-      assert.equal((await quorate.runBatch({ ...batch, id })).results[0]?.text, "11\n");
+    assert.equal((await quorate.runBatch({ ...batch, files: { "a.js": "print(2)" } })).results[0]?.text, "2\n");
   });
 
   /** Kills a command once it has paid, and changes its package. */
@@ -212,7 +210,7 @@ describe("on a live market", () => {
 
   it("job map names its folder's batch, which --resume finishes", async (t) => {
     const { home, run, repeat, paid } = await interrupt(t, ["map", "a.js", "--each", "tasks.csv", "--out", "results"]);
-    assert.match((await repeat()).stderr, /saved without a hash.*job map --resume/s);
+    assert.match((await repeat()).stderr, /earlier release saved it.*job map --resume/s);
 
     for (const finish of [() => run(["map", "--resume"]), () => repeat()]) {
       const { status, stderr } = await finish();

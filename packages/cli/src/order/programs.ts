@@ -88,7 +88,6 @@ async function loadOrderProgram(
   // Each order brings its own input, so no preview shows what the program opens.
   const pkg = await loadPackage(path, chosen, context.home, false, { preview: false });
   for (const text of getPackageWarnings(pkg)) context.output.warn(text);
-  // The program's ID mustn't depend on an input, so nothing falls back.
   reportVersions({ pkg }, context.output);
 
   const { manifest, files } = withAbiHelpers(pkg);

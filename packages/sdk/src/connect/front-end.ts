@@ -23,7 +23,7 @@ export type FrontEnd = PrepareHooks & {
   readonly defaultTerms?: readonly string[] | undefined;
   /** Unlike the request's `label`, it doesn't tell draws apart. */
   readonly defaultLabel?: string | undefined;
-  readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob">;
+  readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob" | "isChanged">;
 };
 
 /** A request that may come from a front end. That one shows or caps the total, so it needs no price. */

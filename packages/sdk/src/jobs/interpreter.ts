@@ -1,5 +1,5 @@
 // A run saves its Python, so that results from two versions are never joined unnoticed.
-import { FatalError, type Package } from "@quorate/core";
+import type { Package } from "@quorate/core";
 
 /** A saved run without an interpreter is on one of these, if it's Python. */
 const UNSAVED_INTERPRETERS = ["python-3.11.2.wasm", "python-pandas-1.5.3.wasm"];
@@ -23,16 +23,4 @@ export function describeInterpreterChange(earlier: string | undefined, pkg: Pack
     ? ["This runs on Python 3.13, but the earlier results aren't from it", "python-3.11"]
     : ["The earlier results are from Python 3.13, but this doesn't run on it", "python-3.13"];
   return `${change}, so they may not be comparable. To keep their version, choose the runtime ${runtime}.`;
-}
-
-/** @throws FatalError `BATCH_CHANGED` if a batch began on another Python than its package has. */
-export function requireSavedInterpreter(pkg: Package, interpreter: string | undefined): void {
-  const { program } = pkg.manifest;
-  if (interpreter === program || interpreter === getNewerInterpreter(pkg)) return;
-
-  throw new FatalError(
-    "BATCH_CHANGED",
-    `This batch began on ${interpreter ?? "Python 3.11"}, but this call asks for ${program}. Nothing more was paid. ` +
-      "Choose that runtime, or start a new batch with another id or output folder.",
-  );
 }

@@ -12,6 +12,7 @@ import { isSavedId } from "./engine/identity.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
 import { loadState, saveState } from "./engine/saved-state.ts";
 import { getFirstJob, type RunState } from "./engine/state.ts";
+import { isUnhashed, toHashed } from "./find/call-hash.ts";
 import { identifyDraft } from "./find/find-job.ts";
 import { savedIdUnknown, stopForUnhashedRuns } from "./find/unhashed-runs.ts";
 import { isSameLimits } from "./fit-limits.ts";
@@ -59,7 +60,7 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
     if (loaded.given === undefined) throw loaded.error;
     await job.reservation?.requireActive();
     if (isSavedId(job.id)) throw savedIdUnknown();
-    await stopForUnhashedRuns(client, "job", known, signal);
+    await stopForUnhashedRuns(client, "job", loaded.given, signal);
 
     const { draft } = loaded;
     if (draft === undefined) {
@@ -121,7 +122,7 @@ async function continuePaid(
   if (draft !== undefined && !isChanged && !isPreviousVersion) {
     if (hasInterpreter(run, draft.package)) return await repeatSession(client, run, { draft, pkg }, call);
 
-    const isOwn = saved.callHash === undefined || saved.callHash === draft.callHash;
+    const isOwn = saved.callHash === undefined || run.callHash === draft.callHash;
     if (!isOwn) throw interpreterChanged(run, draft);
   }
 
@@ -134,13 +135,13 @@ async function continuePaid(
   return await repeatSession(client, run, { draft: later, pkg: undefined }, call);
 }
 
-/** A run without a call hash stops no call once its own has found it. Its `saved:` ID then serves only that call. */
+/** An unhashed run stops no call once its own has found it. Its `saved:` ID then serves only that call. */
 async function bindToCall({ runStore }: JobClient, run: RunState, { id, callHash }: JobCall): Promise<RunState> {
-  if (run.callHash !== undefined) return run;
+  if (!isUnhashed(run)) return run;
   if (id === undefined) await markKnown(runStore, run.key);
   if (!isSavedId(id) || callHash === undefined) return run;
 
-  const bound = { ...run, callHash };
+  const bound = { ...run, ...toHashed(callHash) };
   if (isRunWithoutId(run.key)) await indexCall(runStore, bound);
   await saveState(runStore, bound);
   return bound;
@@ -185,7 +186,7 @@ async function withNewRun<T>(
     version: 2,
     key,
     fingerprint: identifyDraft(client, draft).fingerprints[0],
-    callHash,
+    ...toHashed(callHash),
     interpreter: getNewerInterpreter(pkg),
     createdAt: context.clock.now(),
     secondPanel: terms.secondPanel,

@@ -4,6 +4,7 @@ import { memoryRunStore } from "../internal/storage/run-store.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
 import { saveState } from "../jobs/engine/saved-state.ts";
 import type { RunState } from "../jobs/engine/state.ts";
+import { toHashed } from "../jobs/find/call-hash.ts";
 import { identifyDraft } from "../jobs/find/find-job.ts";
 import { adoptJob } from "../jobs/job-session.ts";
 import type { PackagedDraft } from "../jobs/prepare/types.ts";
@@ -44,7 +45,12 @@ export async function setUpRuns(): Promise<SavedRuns> {
   const save = async ({ draft = DRAFT, job = JOB, ...changes }: Started = {}): Promise<RunState> => {
     const { keyPrefixes, fingerprints } = identifyDraft(client, draft);
     const identity = { key: keyPrefixes[0] + job.jobId.slice(-8), fingerprint: fingerprints[0], createdAt: Date.now() };
-    const run = { ...adoptJob(job.record), ...identity, ...changes };
+    const run = {
+      ...adoptJob(job.record),
+      ...identity,
+      ...(changes.callHash && toHashed(changes.callHash)),
+      ...changes,
+    };
     await saveState(runStore, run);
     if (!run.key.startsWith(ID_PREFIX)) await indexCall(runStore, run);
     return run;

@@ -118,6 +118,10 @@ const sentences: readonly Sentence[] = [
     codes: /^ENROLMENT_CODE_INVALID$/,
     text: "That code has a typing mistake. Compare it with the one that the data provider gave you.",
   },
+  {
+    codes: /^BATCH_OUTDATED$/,
+    text: "This app has been updated, and would compute the remaining inputs differently. You keep the results that you paid for, and nothing more was paid. Make a new request for the rest.",
+  },
 ];
 
 /** Errors that the app throws itself, so their messages are already in the reader's language. */

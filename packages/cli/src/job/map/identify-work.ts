@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { encodePackage, type Package } from "@quorate/core";
-import { CHANGED_READING, type getIdentities, matchRuns } from "@quorate/sdk/internal/node";
+import { type getIdentities, isUnhashed, matchRuns } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { toHashedPackage } from "./hashed-package.ts";
 import type { MapState } from "./map-folder.ts";
@@ -20,27 +20,25 @@ type Command = {
 /** Identifies a command's batch. If the same command began the folder's batch, that keeps its hash. */
 export async function identifyWork(
   { pkg, work, inputs, suffix, claimedCall }: Command,
-  saved: Identity | undefined,
-  warn: (message: string) => void,
-): Promise<Identity> {
+  saved: (Identity & Pick<MapState, "loader">) | undefined,
+): Promise<Identity & { readonly isChanged?: boolean }> {
   const call = inputs.inputsHash && hashWithTasks(inputs.inputsHash, work) + suffix;
   const identify = (each: Package): string => hashWork(each, work) + suffix;
   if (saved === undefined) return { work: identify(pkg), call };
 
   const batch = { key: saved.work };
-  const savedCall = saved.call ?? claimedCall;
+  const calls = isUnhashed({ ...saved, callHash: saved.call }) ? [saved.call, claimedCall] : [saved.call];
   const { value: match } = await matchRuns(
     { callHash: call, package: pkg },
     {
-      findByCall: async (hash) => (hash === savedCall ? [batch] : []),
+      findByCall: async (hash) => (calls.includes(hash) ? [batch] : []),
       findByPackage: async (each) => (identify(each) === saved.work ? [batch] : []),
     },
   ).next();
   // A folder pins its ready program's version, so another one is the user's choice.
   if (match === undefined || match.isPreviousVersion) return { work: identify(pkg), call };
 
-  if (match.isChanged) warn(CHANGED_READING);
-  return { work: saved.work, call };
+  return { work: saved.work, call, isChanged: match.isChanged };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */

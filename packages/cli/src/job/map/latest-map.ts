@@ -10,7 +10,7 @@ type LatestBatch = {
   readonly cwd: string;
   readonly program: string;
   readonly options: Readonly<Record<string, string | boolean | readonly string[]>>;
-  /** Set if resuming declares that this call began a batch that has no call hash. */
+  /** Set if resuming declares that this call began an unhashed batch. */
   readonly claimedCall?: string | undefined;
 };
 const schema: z.ZodType<LatestBatch> = z.strictObject({

@@ -10,6 +10,7 @@ import {
   type RunLimits,
   type TaskResult,
 } from "@quorate/core/internal";
+import { isUnhashed } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
@@ -27,6 +28,8 @@ export type MapState = MarketDomain & {
   readonly work: string;
   /** The same, of the program and data before they were loaded. Folders up to format 5 have none. */
   readonly call?: string | undefined;
+  /** The `LOADER_VERSION` that the batch began with. Folders up to 0.6.0 have none. */
+  readonly loader?: number | undefined;
   /** Includes the version that this batch is pinned to. */
   readonly programId?: string | undefined;
   /** The token that its jobs are paid in. */
@@ -34,7 +37,7 @@ export type MapState = MarketDomain & {
   readonly pricing?: MapPricing | undefined;
   /** A job's limits, if the preview raised them. */
   readonly limits?: RunLimits | undefined;
-  /** The file that its jobs start, if that's a newer Python than the default. */
+  /** The file that its jobs start, if that's a newer Python than 3.11. */
   readonly interpreter?: string | undefined;
   readonly perJob: number;
   /** Keyed by job number. */
@@ -43,6 +46,8 @@ export type MapState = MarketDomain & {
   readonly only?: readonly number[] | undefined;
   /** Whether the results of every paid job are in the folder. */
   readonly isCollected?: boolean | undefined;
+  /** Whether tasks are left that this batch can never request. */
+  readonly isOutdated?: boolean | undefined;
   /** Tasks that would fail their whole job, with the reason. Numbered as in the jobs. */
   readonly leftOut?: Readonly<Record<string, string>> | undefined;
   /** The cost of jobs that ended without results, as a decimal string in base units. */
@@ -58,6 +63,7 @@ const stateSchema = z.strictObject({
   id: z.string().optional(),
   work: z.string(),
   call: z.string().optional(),
+  loader: z.int().optional(),
   programId: z.string().optional(),
   chainId: z.int().positive(),
   market: addressSetting,
@@ -69,6 +75,7 @@ const stateSchema = z.strictObject({
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
   only: z.array(z.int().min(0)).optional(),
   isCollected: z.boolean().optional(),
+  isOutdated: z.boolean().optional(),
   leftOut: z.record(z.string().regex(/^\d+$/), z.string()).optional(),
   lost: z.string().regex(/^\d+$/).optional(),
 });
@@ -93,13 +100,13 @@ export function readProgramId(folder: string): Pick<MapState, "programId"> | und
   return existsSync(getFilePath(folder)) ? { programId: parseState(getFilePath(folder)).programId } : undefined;
 }
 
-/** The interpreter of a folder's batch, which has to exist. */
-export function readInterpreter(folder: string): MapState["interpreter"] {
-  return parseState(getFilePath(folder)).interpreter;
+/** The interpreter and the loader of a folder's batch, which has to exist. */
+export function readVersions(folder: string): Pick<MapState, "interpreter" | "loader"> {
+  return parseState(getFilePath(folder));
 }
 
 /** The hashes of a folder's batch, or undefined if it has none. */
-export function readWorkHashes(folder: string): Pick<MapState, "work" | "call"> | undefined {
+export function readWorkHashes(folder: string): Pick<MapState, "work" | "call" | "loader"> | undefined {
   return existsSync(getFilePath(folder)) ? parseState(getFilePath(folder)) : undefined;
 }
 
@@ -110,7 +117,8 @@ export function isUnmatched(folder: string, own: Pick<MapState, "chainId" | "mar
   const state = parseState(getFilePath(folder));
   // A retry's hash has a suffix, and is never the batch before it.
   const isOtherHash = state.work !== own.work && state.work.split("/")[1] === own.work.split("/")[1];
-  return state.call === undefined && isOtherHash && isOnMarket(state, own) && mayHaveUncollectedJobs(state);
+  const mayBeMissed = isUnhashed({ ...state, callHash: state.call });
+  return mayBeMissed && isOtherHash && isOnMarket(state, own) && mayHaveUncollectedJobs(state);
 }
 
 function isOnMarket({ chainId, market }: MarketDomain, own: MarketDomain): boolean {
@@ -139,7 +147,9 @@ export function readMap(
   }
 
   const state = parseState(file);
-  const { id, work, perJob, jobs, only, leftOut, lost } = state;
+  const { id, work, loader, perJob, jobs, only, leftOut, lost } = state;
+  if (isRetry && state.isOutdated && state.isCollected) return undefined;
+
   const isSameRun = work === own.work && isOnMarket(state, own);
   if (!isSameRun) {
     if (mayHaveUncollectedJobs(state))
@@ -169,7 +179,7 @@ export function readMap(
     ...omitUndefined({ pricing: state.pricing, limits: state.limits, interpreter: state.interpreter }),
     perJob,
     only,
-    ...omitUndefined({ id, leftOut, lost }),
+    ...omitUndefined({ id, loader, leftOut, lost }),
     jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])),
   };
 }

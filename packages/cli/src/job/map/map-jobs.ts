@@ -11,9 +11,9 @@ import {
   isSameLimits,
   MAX_LABEL,
   type RunPlan,
-  requireSavedInterpreter,
   withLimits,
 } from "@quorate/sdk/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import {
   type BatchOptions,
   type BatchOutput,
@@ -21,7 +21,7 @@ import {
   type BatchProposal,
   estimateCost,
 } from "@quorate/sdk/internal/jobs";
-import type { BatchRequest, FrontEnd, WithFrontEnd } from "@quorate/sdk/internal/node";
+import { type BatchRequest, type FrontEnd, LOADER_VERSION, type WithFrontEnd } from "@quorate/sdk/internal/node";
 import type { TermsComparison } from "@quorate/sdk/internal/steps";
 import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { showWaits } from "../../chain/show-waits.ts";
@@ -43,8 +43,8 @@ import { forecast } from "./forecast.ts";
 import { showBatchEvent } from "./map-events.ts";
 import {
   type MapState,
-  readInterpreter,
   readTaskResults,
+  readVersions,
   readWorkHashes,
   saveTaskResult,
   writeMap,
@@ -71,6 +71,8 @@ export type MapCommand = {
   readonly folder: string;
   /** What a saved batch must match to be resumed. */
   readonly identity: Pick<MapState, "chainId" | "market" | "token" | "programId" | "work" | "call">;
+  /** Whether the folder's batch began as another package. */
+  readonly isChanged: boolean;
   readonly sampleRate: number | undefined;
   readonly isInteractive: boolean;
   readonly isRetry: boolean;
@@ -158,7 +160,7 @@ function toBatchRequest(map: MapRun, saved: MapState | undefined): Request {
     label: terms.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
     tasks: wanted.map((number) => work.tasks[number] as MapTask),
     perJob: saved?.perJob,
-    localRun: saved === undefined && options.preview !== false,
+    localRun: (saved === undefined || map.isChanged) && options.preview !== false,
     sampleRate,
     retry: true,
   };
@@ -185,7 +187,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
     },
     async confirmPlan(plan, { takers }) {
       const keepsResults = wanted.length < map.work.tasks.length;
-      const change = keepsResults ? describeInterpreterChange(readInterpreter(map.folder), plan.pkg) : undefined;
+      const change = keepsResults ? describeChange(map.folder, plan.pkg) : undefined;
       if (change !== undefined) context.output.warn(change);
 
       await confirmStart(context, map, { ...plan, takers }, request);
@@ -195,6 +197,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
       const isCapped = getDefaultCap(getCapFlags(map, undefined), token) !== undefined;
       save({
         ...identity,
+        loader: LOADER_VERSION,
         pricing: { price: String(plan.options.priceCeiling), isCapped },
         limits: isSameLimits(limits, pkg.manifest.limits) ? undefined : limits,
         interpreter: getNewerInterpreter(pkg),
@@ -207,18 +210,29 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
   };
 }
 
+/** A warning, if a retry's results join earlier ones that were computed differently. */
+function describeChange(folder: string, pkg: Package): string | undefined {
+  const { interpreter, loader } = readVersions(folder);
+  if (loader === LOADER_VERSION || identifyProgram(pkg).kind === "ready")
+    return describeInterpreterChange(interpreter, pkg);
+
+  return (
+    "The earlier results are from a release that ran programs differently, so they may not be comparable. " +
+    "To compute all tasks alike, name a new folder with --out."
+  );
+}
+
 /** The folder has a copy of the progress, for a batch that the run store lacks. */
-function continueBatch({ pkg }: MapRun, saved: MapState): FrontEnd {
+function continueBatch({ pkg, isChanged }: MapRun, saved: MapState): FrontEnd {
   const { id, work: fingerprint, jobs, leftOut = {}, lost = "0" } = saved;
   const hasBegun = id === undefined || jobs.size > 0 || lost !== "0";
   const earlier = hasBegun ? { jobs: Object.fromEntries(jobs), leftOut, lost: BigInt(lost) } : undefined;
 
-  return { load: async () => ({ pkg: applyPreview(pkg, saved) }), batch: { fingerprint, earlier } };
+  return { load: async () => ({ pkg: applyPreview(pkg, saved) }), batch: { fingerprint, earlier, isChanged } };
 }
 
 /** A batch's package with the limits that its preview chose. */
-export function applyPreview(pkg: MapRun["pkg"], { interpreter, limits }: MapState): Package {
-  requireSavedInterpreter(pkg, interpreter);
+export function applyPreview(pkg: MapRun["pkg"], { limits }: MapState): Package {
   return withLimits(pkg, limits ?? {});
 }
 

@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core/internal";
+import type { BatchOutput, BatchProblem } from "@quorate/sdk/internal/jobs";
 import { getIdentities } from "@quorate/sdk/internal/node";
 import { type Tasks, taskTable } from "@quorate/sdk/internal/tasks";
-import type { BatchOutput } from "@quorate/sdk/jobs";
 import { describeGuessedLines } from "@quorate/tables/internal";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
@@ -74,10 +74,9 @@ async function mapCommand(
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
     const saved = readWorkHashes(folder);
-    const hashes = await identifyWork(
+    const { isChanged = false, ...hashes } = await identifyWork(
       { pkg, work, inputs: getIdentities(pkg) ?? {}, suffix, claimedCall },
       saved,
-      (text) => context.output.warn(text),
     );
     const identity = { chainId, market, token: token.address, programId, ...hashes };
     if (isUnmatched(folder, identity)) {
@@ -85,7 +84,7 @@ async function mapCommand(
       throw batchUnmatched(context, folder);
     }
 
-    const map = { options, work, pkg, token, folder, identity, sampleRate, isInteractive, isRetry };
+    const map = { options, work, pkg, token, folder, identity, isChanged, sampleRate, isInteractive, isRetry };
     await runMap(context, program, map, () => saveLatest(context.home, program, typed));
   } finally {
     lock.close();
@@ -95,8 +94,8 @@ async function mapCommand(
 function batchUnmatched(context: Context, folder: string): FatalError {
   return new FatalError(
     "RUN_UNMATCHED",
-    `The run in ${folder} isn't finished, and you may have paid for some of its jobs. It was saved without a hash of ` +
-      "its command, and doesn't match this one. Nothing was paid now. If its program, data and tasks are as they " +
+    `The run in ${folder} isn't finished, and you may have paid for some of its jobs. An earlier release saved it, ` +
+      "and it doesn't match this command. Nothing was paid now. If its program, data and tasks are as they " +
       `were, an update reads them differently. Then continue it with: ${context.next("job map --resume")}\n` +
       "Otherwise put them back first. With another --out, you pay for every task again.",
     { details: { folder } },
@@ -160,7 +159,11 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
   if (saved !== undefined && saved.jobs.size > 0)
     output.step(`continuing with ${pluralize(saved.jobs.size, "job")} of an earlier run`);
   const { batch, state } = await runJobs(context, { ...map, program, wanted, remember }, saved);
-  const problems = await Promise.all(batch.problems.map((problem) => explainProblem(context, problem, map.token)));
+  const problems = await Promise.all(
+    batch.problems
+      .filter((problem) => !isLeftOver(problem))
+      .map((problem) => explainProblem(context, problem, map.token)),
+  );
   const { perJob } = state;
 
   // Only checked results are kept, because --retry relies on them.
@@ -173,13 +176,14 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
     if (!isPending) saveTaskResult(folder, work, number, result);
   }
 
+  const isOutdated = batch.problems.some(isLeftOver) || undefined;
   const isCollected = batch.problems.every(
     ({ number, error }) =>
       !(number in batch.jobs) ||
       isQuorateError(error, "SELECTION_INCOMPLETE") ||
       isQuorateError(error, "FUNDS_MISSING"),
   );
-  writeMap(folder, { ...(readMap(folder, identity, isRetry) as MapState), isCollected });
+  writeMap(folder, { ...(readMap(folder, identity, isRetry) as MapState), isCollected, isOutdated });
 
   const sized = applyPreview(pkg, state);
   await reportBatch(context, map, { batch, problems, sized, wanted, results });
@@ -203,6 +207,9 @@ async function reportBatch(
   const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
   const reasons = await explainFailures(context, sized, work, results, new Map(known));
   const summary = writeResults(folder, work, results, reasons);
+
+  const isLeft = batch.problems.length > 0 && batch.problems.every(isLeftOver);
+  if (isLeft) throw batchOutdated([`${summary}.`, ...checks].join(" "), results);
 
   if (problems.length > 0) {
     const advice = batch.problems.every(({ error }) => isQuorateError(error, "JOB_FAILED"))
@@ -231,6 +238,26 @@ async function reportBatch(
   context.output.result(
     { folder, tasks, done: tasks - failed, failed, cost, pruned, jobs: jobCount, checked, dishonest },
     lines,
+  );
+}
+
+function isLeftOver({ error }: BatchProblem): boolean {
+  return isQuorateError(error, "BATCH_OUTDATED");
+}
+
+function batchOutdated(summary: string, results: readonly (TaskResult | undefined)[]): FatalError {
+  const isLeft = (number: number): boolean => number in results && results[number] === undefined;
+  const firsts = [...results.keys()].filter((number) => isLeft(number) && !isLeft(number - 1));
+  const lasts = [...results.keys()].filter((number) => isLeft(number) && !isLeft(number + 1));
+  const tasks = lasts.map((last, at) =>
+    firsts[at] === last ? last + 1 : `${(firsts[at] as number) + 1} to ${last + 1}`,
+  );
+
+  return new FatalError(
+    "BATCH_OUTDATED",
+    `${summary}\nThis batch began when its program or data was read differently, so nothing more was paid. ` +
+      `Tasks that are left: ${tasks.join(", ")}. To pay for only those, add --retry: their results may not be ` +
+      "comparable with the others. To compute all tasks alike, name a new folder with --out.",
   );
 }
 

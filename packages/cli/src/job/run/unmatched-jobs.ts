@@ -1,4 +1,4 @@
-// Stops `job run` once for a paid job that was saved without a hash of its command.
+// Stops `job run` once for a paid job that an earlier release saved, and that it can't match.
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex, isQuorateError, systemClock } from "@quorate/core/internal";
@@ -18,7 +18,7 @@ type Note = z.infer<typeof noteSchema> & { readonly file: string };
 export function jobsUnmatched({ next }: Pick<Context, "next">, jobIds: readonly string[]): FatalError {
   return new FatalError(
     "RUN_UNMATCHED",
-    "This command may repeat a job that you paid for, which was saved without a hash of its command. " +
+    "This command may repeat a job that you paid for, which an earlier release saved. " +
       `Nothing was locked or paid now. To get its result:\n${jobIds.map((id) => `  ${next(`job resume ${id}`)}\n`).join("")}` +
       "To pay for a new job, run this command again.",
     { details: { jobIds: jobIds.join(" ") } },

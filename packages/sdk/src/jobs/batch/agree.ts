@@ -25,44 +25,50 @@ import {
   type TaskSplit,
 } from "../engine/state.ts";
 import { adviseSavedId } from "../find/unhashed-runs.ts";
+import type { BatchDraft } from "../prepare/types.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
 import { getRuntime } from "../runtime.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
-type Identity = Pick<RunState, "key" | "fingerprint" | "callHash" | "interpreter"> & Pick<TaskSplit, "limits">;
+type Identity = Pick<RunState, "key" | "fingerprint" | "callHash" | "loader" | "interpreter"> &
+  Pick<TaskSplit, "limits">;
+
+/** A batch as it's saved, taken over or new, and whether its call gives other packages than it has requested. */
+type Found = { readonly saved: RunState | undefined; readonly state: RunState; readonly isOutdated: boolean };
 
 /** Continues, takes over or starts a batch. This is the only place where its total is set. */
 export async function agreeOnBatch(
   client: JobClient,
-  { saved, ...identity }: Identity & { readonly saved: RunState | undefined },
+  { saved, state, isOutdated }: Found,
   parameters: BatchParameters,
   call: BatchOptions,
-): Promise<RunState> {
+): Promise<void> {
   const { options, secondPanel } = resolveRunTerms(parameters);
-  if (saved !== undefined) requireSameWork(saved, identity, parameters.tasks.length, options);
 
-  const state = saved ?? (await createBatch(client, identity, parameters, options));
-  await dropUnusedRequests(client, state, parameters, call.signal);
+  await dropUnusedRequests(client, { state, isOutdated }, parameters, call.signal);
   await requireTermsMet(client, state, parameters);
   recheckDenied(client, state);
   state.via = await resolveVia(getRequesterContext(client));
   state.public = parameters.public === true;
 
-  if (saved === undefined && parameters.earlier === undefined) {
-    await raiseTotal(state, "start", parameters, call);
-    return state;
-  }
+  if (saved === undefined && parameters.earlier === undefined)
+    return await raiseTotal(state, "start", parameters, call);
 
   if (saved === undefined) state.maxTotal = getNeeded(state, options, countUnrequested(state));
-  if (parameters.retry === true && canRetry(state, options)) await raiseTotal(state, "retry", parameters, call);
+  const isRetry = parameters.retry === true && !isOutdated && canRetry(state, options);
+  if (isRetry) await raiseTotal(state, "retry", parameters, call);
   lowerLimits(state, { secondPanel, maxTotal: parameters.maxTotal });
-  return state;
 }
 
-function requireSameWork(saved: RunState, identity: Identity, taskCount: number, { token }: JobOptions): void {
+/** @throws FatalError `BATCH_CHANGED` */
+export function requireSameWork(
+  saved: RunState,
+  identity: Identity,
+  { tasks, options: { token } }: Pick<BatchDraft, "tasks" | "options">,
+): void {
   const { fingerprint, split } = saved;
-  const isSameSplit = split?.taskCount === taskCount && isAddressEqual(split.token, token);
+  const isSameSplit = split?.taskCount === tasks.length && isAddressEqual(split.token, token);
   if (isSameSplit && fingerprint === identity.fingerprint) return;
 
   const mayBeSameCall = isSameSplit && identity.callHash !== undefined;
@@ -168,12 +174,13 @@ function listCurrent(state: RunState): Attempt[] {
   return [...state.parts.keys()].flatMap((part) => getCurrent(state, part) ?? []);
 }
 
-async function createBatch(
+/** The state of a batch that is new, or taken over. */
+export async function createBatch(
   client: JobClient,
   { limits, ...identity }: Identity,
   parameters: BatchParameters,
-  options: JobOptions,
 ): Promise<RunState> {
+  const { options } = resolveRunTerms(parameters);
   const { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier } = parameters;
   const { keyStore, clock } = getRequesterContext(client);
 
@@ -207,10 +214,10 @@ async function createBatch(
   };
 }
 
-/** Gives up unpaid requests that are about to expire, or that this call's terms and limits don't cover. */
+/** Gives up unpaid requests that are about to expire, or that this call's package, terms or limits don't cover. */
 async function dropUnusedRequests(
   client: JobClient,
-  state: RunState,
+  { state, isOutdated }: Omit<Found, "saved">,
   parameters: BatchParameters,
   signal: AbortSignal | undefined,
 ): Promise<void> {
@@ -232,7 +239,7 @@ async function dropUnusedRequests(
     const changed = await findChangedTerm(status.record, { ...parameters, options }, "exact");
     // A batch is the same whatever its note about the data says, so the request may have another one.
     const hasNote = readDataNote(parameters.package) !== undefined;
-    const isAsAsked = attempt.panel === "first" && changed === undefined && !hasNote;
+    const isAsAsked = attempt.panel === "first" && changed === undefined && !hasNote && !isOutdated;
     if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
   }
 }

@@ -12,10 +12,11 @@ import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { saveState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
+import { isUnhashed, toHashed } from "../find/call-hash.ts";
 import { withSavedBatch } from "../find/find-batch.ts";
-import { isBatchWithoutId } from "../find/unhashed-runs.ts";
+import { isBatchWithoutId, mayHavePaid } from "../find/unhashed-runs.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
-import { getNewerInterpreter, requireSavedInterpreter } from "../interpreter.ts";
+import { getNewerInterpreter } from "../interpreter.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
 import { priceRun } from "../prepare/price.ts";
@@ -25,9 +26,10 @@ import { resolveRunTerms } from "../pricing/prices.ts";
 import { withReservation } from "../reservation.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { toDraftBatch } from "../to-draft.ts";
-import { agreeOnBatch } from "./agree.ts";
+import { agreeOnBatch, createBatch, requireSameWork } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
 import { requireDistinctFiles } from "./files.ts";
+import { CHANGED_READING, discardBatch, hasOtherPackages } from "./outdated.ts";
 import { getBatchProgress } from "./progress.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
 import { createBatchWork } from "./work.ts";
@@ -38,7 +40,7 @@ const DEFAULT_CONCURRENCY = 8;
  * Runs a program once for each of many tasks. It splits them into jobs, checks a random sample on this machine, and
  * gives a job without a right result to a second panel, all within the total that `confirm` was shown. One job that
  * fails leaves the others alone, and is listed in `problems`. After a crash or an abort, the same call continues, and
- * pays for no job twice.
+ * pays for no job twice. If the call now loads another package, the tasks that are left get `BATCH_OUTDATED`.
  *
  * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `RUN_DECLINED`,
  *   `RUN_DAMAGED`, `RUN_UNMATCHED`.
@@ -63,20 +65,51 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   requireValidSizes(given, options);
   requireDistinctFiles(given.package, given.tasks);
 
-  const draft = await withSavedBatch(client, given, options.signal);
-  const identity = { ...identifyBatch(client, draft), callHash: draft.callHash };
-  const claimed = draft.reservation === undefined ? await claim(client, identity.key, options.signal) : undefined;
+  const output = await tryBatch(client, given, options);
+  if (output !== undefined) return output;
+
+  // Nobody has seen this package's results yet.
+  const { reservation, localRun = true } = given;
+  const anew = { localRun, earlier: undefined, reservation: reservation && { ...reservation, saved: undefined } };
+  return await runBatchDraft(client, { ...given, ...anew }, options);
+}
+
+/** Undefined if the call's batch was outdated and had paid for nothing, so that it's gone now. */
+async function tryBatch(client: JobClient, given: BatchDraft, options: BatchOptions): Promise<BatchOutput | undefined> {
+  const { signal } = options;
+  const draft = await withSavedBatch(client, given, signal);
+  const identity = { ...identifyBatch(client, draft), ...toHashed(draft.callHash) };
+  const claimed = draft.reservation === undefined ? await claim(client, identity.key, signal) : undefined;
   const saved = (claimed ?? draft.reservation)?.saved;
+  const discardUnpaid = async (run: RunState): Promise<boolean> =>
+    !(await mayHavePaid(client, run, signal)) && (await discardBatch(client, run, signal));
+
   try {
+    // Another call has discarded it while this one waited for the lock.
+    if (saved === undefined && draft !== given) return undefined;
+
+    if (saved !== undefined) {
+      const mayBeSameCall = isUnhashed(saved) && draft.callHash !== undefined;
+      if (saved.fingerprint !== identity.fingerprint && mayBeSameCall && (await discardUnpaid(saved))) return undefined;
+      requireSameWork(saved, identity, draft);
+    }
+
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
     const interpreter = getNewerInterpreter(pkg);
+    const state = saved ?? (await createBatch(client, { ...identity, limits, interpreter }, parameters));
 
-    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, saved }, parameters, options);
+    const hasBegun = saved !== undefined || draft.earlier !== undefined;
+    const isOutdated =
+      hasBegun && ((await hasOtherPackages(client, state, parameters, signal)) ?? draft.isChanged === true);
+    if (isOutdated && (await discardUnpaid(state))) return undefined;
+    if (isOutdated) draft.warn?.(CHANGED_READING);
+
+    await agreeOnBatch(client, { saved, state, isOutdated }, parameters, options);
     if (saved === undefined) await beginBatch(client, state, draft);
     const hashed = saved === undefined ? state : await withCallHash(client, state, draft);
-    return await finishBatch(client, hashed, parameters, options);
+    return await finishBatch(client, { state: hashed, isOutdated }, parameters, options);
   } finally {
     await claimed?.unlock();
   }
@@ -93,16 +126,16 @@ async function beginBatch({ runStore }: JobClient, state: RunState, { reservatio
   });
 }
 
-/** A batch without a call hash gets that of the call that continues it, which then finds it whatever it loads. */
+/** An unhashed batch gets the hash of the call that continues it, which then finds it whatever it loads. */
 async function withCallHash(client: JobClient, state: RunState, { callHash }: BatchDraft): Promise<RunState> {
-  if (state.callHash !== undefined) return state;
+  if (!isUnhashed(state) || callHash === undefined) return state;
 
-  const hashed = { ...state, callHash };
+  const hashed = { ...state, ...toHashed(callHash) };
   if (isBatchWithoutId(client, hashed)) await indexCall(client.runStore, hashed);
   return hashed;
 }
 
-/** Prepares a new batch. One that has begun keeps its split, its interpreter, and the limits that were raised for it. */
+/** Prepares a new batch. One that has begun keeps its split, and the limits that were raised for it. */
 async function planBatch(
   client: JobClient,
   draft: BatchDraft,
@@ -116,7 +149,6 @@ async function planBatch(
   }
 
   const { perJob = DEFAULT_TASKS_PER_JOB } = saved?.split ?? draft;
-  if (saved !== undefined) requireSavedInterpreter(given, saved.interpreter);
   const pkg = withLimits(given, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
   const sized = { pkg, perJob, jobs: Math.ceil(draft.tasks.length / perJob) };
   return { ...sized, options: (await priceRun(client, draft, { ...sized, saved }, call)).options };
@@ -124,7 +156,7 @@ async function planBatch(
 
 async function finishBatch(
   client: JobClient,
-  state: RunState,
+  { state, isOutdated }: Pick<Session, "state" | "isOutdated">,
   parameters: BatchParameters,
   options: BatchOptions,
 ): Promise<BatchOutput> {
@@ -135,6 +167,7 @@ async function finishBatch(
   const { emit, stop } = createBatchEmitter(client, state, options);
   const session = createSession(client, {
     state,
+    isOutdated,
     work: createBatchWork(client, state.split as TaskSplit, parameters, options),
     options: resolveRunTerms(parameters).options,
     sampleRate: parameters.sampleRate ?? DEFAULT_SAMPLE_RATE,

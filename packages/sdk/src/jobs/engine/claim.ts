@@ -3,6 +3,7 @@ import { bytesToHex, type Hex } from "viem";
 import type { Unlock } from "../../internal/storage/run-store.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
+import { isUnhashed } from "../find/call-hash.ts";
 import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "../find/find-job.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
 import { adviseSavedId } from "../find/unhashed-runs.ts";
@@ -78,7 +79,7 @@ export async function claimJobRun(
 
 /**
  * Takes the key for a job that matches no saved run. A canceled request frees its `id` for other work. So does an
- * unpaid one without a call hash, which may be this very call's.
+ * unpaid one that is unhashed, which may be this very call's.
  *
  * @throws FatalError `RUN_ID_REUSED`
  */
@@ -97,7 +98,7 @@ export async function claimNewRun(
   if (saved === undefined || (await isCanceledForGood(client, getFirstJob(saved)))) return { key, saved };
 
   const difference = await findDifference(client, saved, draft);
-  const mayBeSameCall = saved.callHash === undefined && draft.callHash !== undefined && difference === OTHER_WORK;
+  const mayBeSameCall = isUnhashed(saved) && draft.callHash !== undefined && difference === OTHER_WORK;
   if (mayBeSameCall && !(await hasPaid(client, saved, signal))) return { key, saved };
   throw idReused(getFirstJob(saved), difference, mayBeSameCall ? adviseSavedId(saved) : "");
 }

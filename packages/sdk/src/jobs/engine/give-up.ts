@@ -3,7 +3,15 @@ import type { Hex } from "viem";
 import type { SecondPanelPlan } from "../types.ts";
 import type { Obstacle } from "./plan.ts";
 import type { Session } from "./session.ts";
-import { type Attempt, getCurrent, getDishonest, getOutcome, getSpent } from "./state.ts";
+import {
+  type Attempt,
+  getCurrent,
+  getDishonest,
+  getOutcome,
+  getSpent,
+  getTaskNumbers,
+  type TaskSplit,
+} from "./state.ts";
 
 const OBSTACLES: Readonly<Record<Obstacle, string>> = {
   providers:
@@ -22,6 +30,8 @@ export async function explainFailure(
   obstacle: Obstacle | undefined,
 ): Promise<FatalError> {
   const { state, shortages } = session;
+  if (session.isOutdated) return batchOutdated(getTaskNumbers(state.split as TaskSplit, part));
+
   const attempt = getCurrent(state, part);
   if (attempt?.end === undefined) {
     return new FatalError(
@@ -61,6 +71,17 @@ export function resultDisputed(jobId: Hex): RetryableError {
   return new RetryableError(
     "RESULT_DISPUTED",
     `Your RPC endpoints report different results for job ${jobId}. Don't rely on either. Ask another one.`,
+  );
+}
+
+function batchOutdated([first = 0, ...others]: readonly number[]): FatalError {
+  const last = others.at(-1) ?? first;
+  return new FatalError(
+    "BATCH_OUTDATED",
+    `There's no result for tasks[${first}]${last === first ? "" : ` to tasks[${last}]`}, and nothing more was paid. ` +
+      "This batch began when its program or data was read differently, as by an earlier release, and results of " +
+      "both kinds mustn't be mixed. Run the tasks that are left in a batch with a new id.",
+    { details: { first, last } },
   );
 }
 

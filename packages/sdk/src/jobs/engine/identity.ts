@@ -16,7 +16,7 @@ import type { RunState } from "./state.ts";
 /** Every batch's key starts with it. */
 export const BATCH_PREFIX = "batch-";
 
-/** An `id` that names a saved run by its key. Errors give it out for runs without a call hash. */
+/** An `id` that names a saved run by its key. Errors give it out for unhashed runs. */
 const SAVED_ID = /^saved:(job-(?:id-)?[0-9a-f]{32}(?:-[0-9a-f]{1,16})?|batch-[0-9a-f]{32})$/;
 
 /** These stand for every version, because saved fingerprints include them. Never change them. */

@@ -36,6 +36,8 @@ export type Survey = { readonly candidates: readonly Address[]; readonly funds: 
 export type Facts = {
   /** The terms of a first panel. */
   readonly options: JobOptions;
+  /** Whether jobs are only followed and checked, and none is requested. */
+  readonly isOutdated?: boolean | undefined;
   /** The share of results that run again on this machine after settlement. */
   readonly sampleRate: number;
   /** How many parts may be in progress at once. */
@@ -115,7 +117,7 @@ function planWork(state: RunState, facts: Facts, parts: readonly number[]): Step
       if (!hasFailed(attempt, dishonest)) continued.push({ type: getNextStage(attempt), part });
     } else if (isEmptyPart(state, part)) {
       continued.push({ type: "collect", part });
-    } else if (cost <= budget) {
+    } else if (cost <= budget && !facts.isOutdated) {
       budget -= cost;
       requests.push({ type: "request", part, options });
     }
@@ -140,14 +142,14 @@ function getBudget(state: RunState, { running }: Facts): bigint {
   return budget;
 }
 
-function planLocalRun(state: RunState, { sampleRate }: Facts): Step | undefined {
+function planLocalRun(state: RunState, { sampleRate, isOutdated }: Facts): Step | undefined {
   if (sampleRate > 0) {
     if (!isSampleDrawn(state, sampleRate)) return { type: "sample" };
     const part = findNextCheck(state);
     if (part !== undefined) return { type: "check", part };
   }
 
-  if (state.split === undefined) return undefined;
+  if (state.split === undefined || isOutdated) return undefined;
   for (const part of state.parts.keys()) {
     const attempt = getCurrent(state, part);
     if (attempt?.end?.outcome === "reported" && !attempt.isDiagnosed) return { type: "diagnose", part };
@@ -167,7 +169,7 @@ function planRepairs(state: RunState, facts: Facts, parts: readonly number[]): S
   for (const part of parts) {
     const attempt = getCurrent(state, part);
     const repairs = attempt && getRepairReason(state, attempt, dishonest);
-    if (attempt?.end === undefined || repairs === undefined) {
+    if (attempt?.end === undefined || repairs === undefined || facts.isOutdated) {
       endings.push({ type: "giveUp", part });
       continue;
     }

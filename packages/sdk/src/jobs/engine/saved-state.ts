@@ -48,6 +48,7 @@ const stateSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{32}$/)
     .optional(),
+  loader: z.int().optional(),
   interpreter: z.string().optional(),
   moved: z.strictObject({ fingerprint: z.string(), alias: z.string().regex(/^[0-9a-f]{32}$/) }).optional(),
   createdAt: z.int(),
@@ -115,6 +116,6 @@ export function parseState(text: string, key: string): RunState | undefined {
 
 /** The public form of a job's run. */
 export function toRun({ parts: [attempts = []], ...state }: RunState): Run {
-  const { split: _split, callHash: _callHash, interpreter: _interpreter, moved: _moved, ...common } = state;
+  const { split: _split, callHash: _hash, loader: _loader, interpreter: _python, moved: _moved, ...common } = state;
   return { ...common, version: 1, attempts: attempts.map(({ jobId, end }) => (end ? { jobId, end } : { jobId })) };
 }

@@ -56,6 +56,8 @@ export type SessionParameters<Result> = {
   readonly work: Work<Result>;
   /** The terms of a first panel. */
   readonly options: JobOptions;
+  /** Set if `work` has other packages than the run began with. Then nothing is requested. */
+  readonly isOutdated?: boolean | undefined;
   readonly sampleRate: number;
   readonly concurrency: number;
   readonly call: Omit<RunOptions, "onEvent" | "onResult">;

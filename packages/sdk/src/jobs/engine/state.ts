@@ -52,6 +52,8 @@ export type RunState = {
   readonly fingerprint: string;
   /** Hash of what the caller passed. Runs up to format 5 have none, and neither has one of a caller's own package. */
   readonly callHash?: string | undefined;
+  /** The `LOADER_VERSION` that `callHash` was made with. Runs up to 0.6.0 have none. */
+  readonly loader?: number | undefined;
   /** The file that its jobs start, if that's a newer Python than 3.11, or if it has `moved`. */
   readonly interpreter?: string | undefined;
   /** Only in runs up to 0.6.0 whose preview chose that one: the identity of that package. `alias` is indexed. */

@@ -1,9 +1,25 @@
-// Saved runs hold these hashes. Never change the hash of a call that was valid before.
+// Saved runs hold these hashes. Never change the hash of a call that was valid before, unless `LOADER_VERSION` rises.
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import type { JobClient } from "../client.ts";
 import { isFreeTerm } from "../engine/changed-terms.ts";
 import { hashFiles, hashForAccount, hashJson } from "../engine/identity.ts";
+import type { RunState } from "../engine/state.ts";
 import type { JobCall } from "../prepare/types.ts";
+
+type Hashed = Pick<RunState, "callHash" | "loader">;
+
+/** A call's hash covers the files that its loader collects. Raise this if a release collects others for some call. */
+export const LOADER_VERSION = 2;
+
+/** What a run saves of its call. */
+export function toHashed(callHash: string | undefined): Hashed {
+  return { callHash, loader: callHash === undefined ? undefined : LOADER_VERSION };
+}
+
+/** Whether a run lacks a hash that its own call is sure to have today. */
+export function isUnhashed({ callHash, loader }: Hashed): boolean {
+  return callHash === undefined || loader !== LOADER_VERSION;
+}
 
 /**
  * Hashes the inputs of a job, and the terms that its caller set. No default counts, and neither does the price limit.

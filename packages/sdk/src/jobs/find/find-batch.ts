@@ -6,19 +6,14 @@ import type { RunState } from "../engine/state.ts";
 import { isPython } from "../interpreter.ts";
 import type { BatchDraft } from "../prepare/types.ts";
 import { listKeysOfCall } from "../storage/run-index.ts";
+import { isUnhashed } from "./call-hash.ts";
 import { type Match, matchRuns, type SavedRuns } from "./match-runs.ts";
 import { savedIdUnknown, stopForUnhashedRuns } from "./unhashed-runs.ts";
 
-/** The warning for a batch that is found by its call, and not by its package. */
-export const CHANGED_READING: string =
-  "This batch began when its program or data was read differently, as by an earlier release. Jobs that were " +
-  "requested then keep their results, which may be among the corrected results on the upgrade page. " +
-  "To pay for all tasks again, use a new id or output folder.";
-
 /**
- * Points a draft to its saved batch, which may have begun as another package.
+ * Points a draft to its saved batch, which may have begun as another package. Without one, it returns the same draft.
  *
- * @throws FatalError `RUN_UNMATCHED`, `RUN_UNKNOWN`, `BATCH_CHANGED`
+ * @throws FatalError `RUN_UNMATCHED`, `RUN_UNKNOWN`
  */
 export async function withSavedBatch(client: JobClient, draft: BatchDraft, signal?: AbortSignal): Promise<BatchDraft> {
   const current = toPackage(draft.package);
@@ -30,20 +25,24 @@ export async function withSavedBatch(client: JobClient, draft: BatchDraft, signa
   }
 
   const { run, pkg, isChanged, isPreviousVersion } = match;
-  if (isChanged) draft.warn?.(CHANGED_READING);
 
   // All of a batch's tasks get the same version of a ready program.
   const kept = isPreviousVersion ? pkg : undefined;
-  return { ...draft, fingerprint: run.fingerprint, package: kept ?? draft.package };
+  return {
+    ...draft,
+    fingerprint: run.fingerprint,
+    isChanged: isChanged || draft.isChanged,
+    package: kept ?? draft.package,
+  };
 }
 
-/** The batch without a call hash that the caller has named by its key. */
+/** The unhashed batch that the caller has named by its key. */
 async function findNamedBatch(client: JobClient, { id }: BatchDraft): Promise<Match<RunState> | undefined> {
   if (id === undefined || !isSavedId(id)) return undefined;
 
   const run = await loadState(client.runStore, getBatchKey(client, { id }));
   if (run === undefined) throw savedIdUnknown();
-  return run.callHash === undefined ? { run, isChanged: true } : undefined;
+  return isUnhashed(run) ? { run, isChanged: true } : undefined;
 }
 
 function openBatches(client: JobClient, draft: BatchDraft): SavedRuns<RunState> {

@@ -12,6 +12,7 @@ import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
 import { listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
+import { isUnhashed } from "./call-hash.ts";
 import { type Identities, type Match, matchRuns } from "./match-runs.ts";
 
 /** For a difference that no single term explains. */
@@ -43,7 +44,7 @@ export async function* findJobRuns(client: JobClient, call: JobCall & Identities
     findByPackage: async (pkg) => ((await findDifference(client, saved, withPackage(pkg))) ? [] : [saved]),
   });
 
-  if (!isSavedId(call.id) || saved.callHash !== undefined) return;
+  if (!isSavedId(call.id) || !isUnhashed(saved)) return;
 
   const changed = record && (await findChangedTerm(record, withGivenPrice(call), "sufficient"));
   if (changed === undefined) yield { run: saved, isChanged: true };

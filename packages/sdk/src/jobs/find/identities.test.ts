@@ -13,7 +13,7 @@ import { getRunKey, identifyBatch, toAlias, toSavedId } from "../engine/identity
 import { withLimits } from "../fit-limits.ts";
 import type { BatchDraft, PackagedDraft } from "../prepare/types.ts";
 import { hashBatchCall, hashJobCall } from "./call-hash.ts";
-import { CHANGED_READING, withSavedBatch } from "./find-batch.ts";
+import { withSavedBatch } from "./find-batch.ts";
 import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "./find-job.ts";
 
 const OTHER_HASH = "d".repeat(32);
@@ -152,15 +152,14 @@ async function setUpBatches() {
   const { client, save } = await setUpRuns();
   const saveBatch = (draft: BatchDraft, changes = {}) => save({ ...identifyBatch(client, draft), ...changes });
   const find = async (draft: BatchDraft) => {
-    const warnings: string[] = [];
-    const found = await withSavedBatch(client, { ...draft, warn: (message) => warnings.push(message) });
-    return [found.fingerprint, found.package, ...warnings];
+    const found = await withSavedBatch(client, draft);
+    return [found.fingerprint, found.package, ...(found.isChanged ? ["changed"] : [])];
   };
   return { client, saveBatch, find };
 }
 
 for (const id of [undefined, "May"]) {
-  test(`a batch ${id ? "with" : "without"} an id is found by its package, or with a warning by its call`, async () => {
+  test(`a batch ${id ? "with" : "without"} an id is found by its package, or as changed by its call`, async () => {
     const { saveBatch, find } = await setUpBatches();
     const batch = { ...BATCH, id };
     const changed = { ...batch, package: OTHER_PACKAGE };
@@ -168,7 +167,7 @@ for (const id of [undefined, "May"]) {
     const { fingerprint } = await saveBatch(batch, { callHash: CALL_HASH });
 
     assert.deepEqual(await find(batch), [fingerprint, batch.package]);
-    assert.deepEqual(await find({ ...changed, callHash: CALL_HASH }), [fingerprint, OTHER_PACKAGE, CHANGED_READING]);
+    assert.deepEqual(await find({ ...changed, callHash: CALL_HASH }), [fingerprint, OTHER_PACKAGE, "changed"]);
     assert.deepEqual(await find({ ...changed, callHash: OTHER_HASH }), [undefined, OTHER_PACKAGE]);
     assert.deepEqual(await find({ ...batch, id: "June", callHash: CALL_HASH }), [undefined, batch.package]);
   });
@@ -201,7 +200,7 @@ test("a batch without a call hash is found by its saved id, and no new batch get
   const { saveBatch, find } = await setUpBatches();
   const { key, fingerprint } = await saveBatch(BATCH);
   const changed = { ...BATCH, package: OTHER_PACKAGE, id: toSavedId(key) };
-  assert.deepEqual(await find(changed), [fingerprint, OTHER_PACKAGE, CHANGED_READING]);
+  assert.deepEqual(await find(changed), [fingerprint, OTHER_PACKAGE, "changed"]);
 
   await saveBatch(BATCH, { callHash: CALL_HASH });
   assert.deepEqual(await find(changed), [undefined, OTHER_PACKAGE]);

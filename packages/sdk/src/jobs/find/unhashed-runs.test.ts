@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isQuorateError } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
 import { CALL_HASH, DRAFT, OTHER_PACKAGE, setUpRuns } from "../../testing/saved-runs.ts";
+import { scriptPackage } from "../../testing/script-package.ts";
 import { JOB, OTHER_JOB, Phase } from "../../testing/unpaid-jobs.ts";
 import { claimNewRun } from "../engine/claim.ts";
 import { getBatchKey, getRunKey, toSavedId } from "../engine/identity.ts";
 import type { RunState } from "../engine/state.ts";
-import type { JobCall } from "../prepare/types.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { stopForUnhashedRuns } from "./unhashed-runs.ts";
 
@@ -38,8 +39,13 @@ async function setUp() {
     });
 
   /** The IDs that the stop names. */
-  const stop = (kind: "job" | "batch", caller = own, signal?: AbortSignal, call: Partial<JobCall> = {}) =>
-    stopForUnhashedRuns(caller, kind, { callHash: CALL_HASH, calledAt: Date.now(), ...call }, signal).catch(
+  const stop = (
+    kind: "job" | "batch",
+    caller = own,
+    signal?: AbortSignal,
+    call: Partial<Parameters<typeof stopForUnhashedRuns>[2]> = {},
+  ) =>
+    stopForUnhashedRuns(caller, kind, { ...DRAFT, callHash: CALL_HASH, calledAt: Date.now(), ...call }, signal).catch(
       (error: unknown) => {
         if (!isQuorateError(error, "RUN_UNMATCHED")) throw error;
         const ids = String(error.details?.ids);
@@ -61,6 +67,51 @@ test("paid jobs stop the calls that have begun, which name them all, and no late
   const stops = [...(await Promise.all([stopBegun(), stopBegun()])), await stopBegun()];
   assert.deepEqual(stops, Array(3).fill(runs.map(({ key }) => toSavedId(key)).join(" ")));
   assert.equal(await stop("job"), undefined);
+});
+
+test("an earlier loader's hash stops custom code that could be its call, once, and no other work", async () => {
+  const { client, save, saveBatch, stop, update } = await setUp();
+  const released = { callHash: "d".repeat(32), loader: undefined };
+  const [job, batch] = [await save(released), await saveBatch(released)];
+  const { manifest, files } = DRAFT.package;
+  await update({ label: "May", requirements: { ...JOB.record.requirements, engine: manifest.engine } });
+
+  const ready = scriptPackage((await findProgram("totals")?.source()) ?? "");
+  const wasm = { manifest: { ...manifest, engine: { name: "wasi-p1", version: "1.5.0" } }, files } as const;
+  const task = { args: [] };
+
+  for (const [kind, own, other, { key }] of [
+    ["job", { label: "May" }, { label: "June" }, job],
+    ["batch", { tasks: [task, task] }, { tasks: [task] }, batch],
+  ] as const) {
+    for (const unrelated of [other, { ...own, package: ready }, { ...own, package: wasm }])
+      assert.equal(await stop(kind, client, undefined, unrelated), undefined);
+
+    assert.equal(await stop(kind, client, undefined, own), toSavedId(key));
+    assert.equal(await stop(kind, client, undefined, own), undefined);
+  }
+});
+
+test("a slow call is still stopped by its run after another run has stopped other work", async () => {
+  const { client, saveBatch, stop } = await setUp();
+  const parts = [[{ jobId: testHash(1), panel: "first", maxCost: 1n, isOpened: true } as const]];
+  const saveSized = (taskCount: number) => {
+    const split = { token: testAddress(3), taskCount, perJob: 9, leftOut: {}, lostEarlier: 0n };
+    return saveBatch({
+      fingerprint: String(taskCount).repeat(64),
+      callHash: CALL_HASH,
+      loader: undefined,
+      parts,
+      split,
+    });
+  };
+  const runs = [await saveSized(1), await saveSized(2)];
+
+  const calledAt = Date.now() - 1_000;
+  for (const count of [1, 2, 1]) {
+    const tasks = Array(count).fill({ args: [] });
+    assert.equal(await stop("batch", client, undefined, { calledAt, tasks }), toSavedId(runs[count - 1]?.key ?? ""));
+  }
 });
 
 test("a call with an id or its own package is neither stopped, nor uses up the stop", async () => {
@@ -138,7 +189,7 @@ test("neither another account's call nor an aborted one uses up the stop", async
 test("with its id, a call that loads another package is told of a paid run, and replaces an unpaid one", async () => {
   const { client, save, phases } = await setUp();
   const key = getRunKey(client, "May");
-  const saved = await save({ key });
+  const saved = await save({ key, callHash: "d".repeat(32), loader: undefined });
   const reservation = { key, saved, requireActive: async () => {} };
   const claim = () => claimNewRun(client, { ...DRAFT, package: OTHER_PACKAGE, callHash: CALL_HASH, reservation });
 

@@ -1,19 +1,24 @@
-// Nothing tells whether a run without a call hash belongs to a call that loads another package. So before a call
-// without an `id` pays, the user hears of each such run once, and decides.
-import { FatalError, waitForLock } from "@quorate/core/internal";
+// Nothing tells whether a run belongs to a call that loads another package, if it has no call hash or an earlier
+// loader's. So before a call without an `id` pays, the user hears of each such run once, and decides.
+import { FatalError, programHashOf, waitForLock } from "@quorate/core/internal";
+import { programOfHash } from "@quorate/programs";
 import { type Hex, isAddressEqual } from "viem";
 import * as z from "zod";
+import { toPackage } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { BATCH_PREFIX, getBatchKey, toSavedId } from "../engine/identity.ts";
 import { parseState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
-import type { JobCall } from "../prepare/types.ts";
+import type { BatchDraft, JobDraft } from "../prepare/types.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
 import { listUnclosedKeys, listUnknownKeys, markKnown } from "../storage/run-index.ts";
+import { isUnhashed } from "./call-hash.ts";
 
 type Kind = "job" | "batch";
+
+type Call = Pick<JobDraft, "id" | "callHash" | "calledAt" | "label" | "package"> & Partial<Pick<BatchDraft, "tasks">>;
 
 const LOCK_KEY = "unhashed-runs";
 const LOCK_POLL_MS = 50;
@@ -25,7 +30,7 @@ const lastStopSchema = z.object({ version: z.literal(1), at: z.number(), keys: z
 const MAX_LISTED = 20;
 
 /**
- * Stops a call that has found no paid run of its own, if the store has one without a call hash that it might repeat.
+ * Stops a call that has found no paid run of its own, if the store has an unhashed one that it might repeat.
  * Each run does that once, to all calls that have begun by then: none of them was made in reply. A job can't repeat a
  * batch, so neither uses up the other's stop.
  *
@@ -34,19 +39,34 @@ const MAX_LISTED = 20;
 export async function stopForUnhashedRuns(
   client: JobClient,
   kind: Kind,
-  { id, callHash, calledAt }: Pick<JobCall, "id" | "callHash" | "calledAt">,
+  call: Call,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   // Only a call that has a hash goes through a loader. A caller's own package always finds its run.
-  if (id !== undefined || callHash === undefined) return;
+  if (call.id !== undefined || call.callHash === undefined) return;
 
   const paid: RunState[] = [];
   for (const run of kind === "job" ? await readUnhashedJobs(client) : await readUnhashedBatches(client))
-    if (await mayHavePaid(client, run, signal)) paid.push(run);
+    if ((await mayRepeat(client, call, run)) && (await mayHavePaid(client, run, signal))) paid.push(run);
 
   const claimed = paid.length === 0 ? [] : await claimStop(client, kind, paid, signal);
-  const runs = claimed.length > 0 ? claimed : await readStoppedSince(client, kind, calledAt);
+  const runs = claimed.length > 0 ? claimed : await readStoppedSince(client, kind, call);
   if (runs.length > 0) throw await runUnmatched(client, kind, runs);
+}
+
+/** A run with an earlier loader's hash can only be missed by custom code, on its engine and with its label or size. */
+async function mayRepeat({ keyStore }: JobClient, call: Call, run: RunState): Promise<boolean> {
+  const [attempt] = run.parts.flat();
+  if (run.callHash === undefined || attempt === undefined) return true;
+
+  const pkg = toPackage(call.package);
+  const { engine } = pkg.manifest;
+  const isReady = engine.name === "quickjs" && programOfHash(programHashOf(pkg)) !== undefined;
+  if (isReady || run.split?.taskCount !== call.tasks?.length) return false;
+
+  const record = await keyStore.get(attempt.jobId).catch(() => undefined);
+  if (record === undefined) return true;
+  return record.requirements.engine.name === engine.name && (run.split !== undefined || record.label === call.label);
 }
 
 /** Marks those of the runs that haven't stopped a call yet, and returns them. */
@@ -68,7 +88,8 @@ async function claimStop(
 
     // This comes first, so that a call that no longer finds these runs finds it.
     const at = getRequesterContext(client).clock.now();
-    await runStore.put(LAST_STOP_PREFIX + kind, JSON.stringify({ version: 1, at, keys }));
+    const { keys: earlier } = await readLastStop(client, kind);
+    await runStore.put(LAST_STOP_PREFIX + kind, JSON.stringify({ version: 1, at, keys: [...earlier, ...keys] }));
     for (const key of keys) await markKnown(runStore, key);
     return paid.filter(({ key }) => keys.includes(key));
   } finally {
@@ -76,24 +97,31 @@ async function claimStop(
   }
 }
 
-/** The runs that have stopped another call since this one began. */
-async function readStoppedSince({ runStore }: JobClient, kind: Kind, calledAt = Infinity): Promise<RunState[]> {
-  const text = await runStore.get(LAST_STOP_PREFIX + kind);
-  if (text === undefined) return [];
+/** The runs that have stopped another call, if the last stop came after this one began. */
+async function readStoppedSince(client: JobClient, kind: Kind, call: Call): Promise<RunState[]> {
+  const { at, keys } = await readLastStop(client, kind);
+  if (at <= (call.calledAt ?? Infinity)) return [];
 
-  const { at, keys } = lastStopSchema.parse(JSON.parse(text));
-  if (at <= calledAt) return [];
-
-  const runs = await Promise.all(keys.map(async (key) => parseState((await runStore.get(key)) ?? "", key)));
-  return runs.filter((run) => run !== undefined);
+  const runs: RunState[] = [];
+  for (const key of keys) {
+    const run = parseState((await client.runStore.get(key)) ?? "", key);
+    if (run !== undefined && (await mayRepeat(client, call, run))) runs.push(run);
+  }
+  return runs;
 }
 
-/** For an error about a call that differs from the run with its `id`. Empty if that run has a call hash. */
-export function adviseSavedId({ key, callHash }: Pick<RunState, "key" | "callHash">): string {
-  if (callHash !== undefined) return "";
+/** When the last call was stopped, and every run that has stopped one. */
+async function readLastStop({ runStore }: JobClient, kind: Kind): Promise<z.infer<typeof lastStopSchema>> {
+  const text = await runStore.get(LAST_STOP_PREFIX + kind);
+  return text === undefined ? { version: 1, at: 0, keys: [] } : lastStopSchema.parse(JSON.parse(text));
+}
+
+/** For an error about a call that differs from the run with its `id`. Empty unless that run is unhashed. */
+export function adviseSavedId(run: RunState): string {
+  if (!isUnhashed(run)) return "";
   return (
     " If you changed nothing, an update reads your program or data differently. " +
-    `Then repeat the call with id: "${toSavedId(key)}", which continues what you paid for.`
+    `Then repeat the call with id: "${toSavedId(run.key)}", which continues what you paid for.`
   );
 }
 
@@ -117,8 +145,8 @@ async function readUnhashedJobs(client: JobClient): Promise<RunState[]> {
   const runs: RunState[] = [];
   for (const run of await readOpenRuns(client, keys, { skipsDamaged: true })) {
     // A job that was requested step by step has no fingerprint, and no call ever continues it.
-    const isUnhashed = run.callHash === undefined && run.fingerprint !== "";
-    if (isUnhashed && !(await isOfOtherAccount(client, getFirstJob(run)))) runs.push(run);
+    const mayBeMissed = isUnhashed(run) && run.fingerprint !== "";
+    if (mayBeMissed && !(await isOfOtherAccount(client, getFirstJob(run)))) runs.push(run);
   }
   return runs;
 }
@@ -135,7 +163,7 @@ async function readUnhashedBatches(client: JobClient): Promise<RunState[]> {
 
     // A caller's own fingerprint finds its batch whatever the package is.
     const hasOwnFingerprint = !/^[0-9a-f]{64}$/.test(run.fingerprint);
-    if (run.callHash !== undefined || hasOwnFingerprint) await markKnown(runStore, key);
+    if (!isUnhashed(run) || hasOwnFingerprint) await markKnown(runStore, key);
     else if (isBatchWithoutId(client, run)) runs.push(run);
   }
   return runs.sort((a, b) => a.createdAt - b.createdAt);
@@ -152,7 +180,11 @@ async function isOfOtherAccount({ client, contract, keyStore }: JobClient, jobId
 }
 
 /** A payment that can't be ruled out counts. */
-async function mayHavePaid(client: JobClient, { parts }: RunState, signal: AbortSignal | undefined): Promise<boolean> {
+export async function mayHavePaid(
+  client: JobClient,
+  { parts }: RunState,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
   const attempts = parts.flat();
   if (attempts.some(({ end, isOpened }) => end !== undefined || isOpened)) return true;
 
@@ -171,7 +203,7 @@ async function runUnmatched(client: JobClient, kind: Kind, runs: readonly RunSta
   const ids = runs.map(({ key }) => toSavedId(key)).join(" ");
   return new FatalError(
     "RUN_UNMATCHED",
-    `This call may repeat a ${kind} that you paid for, which was saved without a hash of its call:\n` +
+    `This call may repeat a ${kind} that you paid for, which an earlier release saved:\n` +
       `${lines.map((line) => `  ${line}\n`).join("")}Nothing was locked or paid now. ` +
       `To continue that ${kind}, add its id to this call. To pay for a new one, repeat this call as it is.`,
     { details: { ids, jobIds: runs.map(getFirstJob).join(" ") } },

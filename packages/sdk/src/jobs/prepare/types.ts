@@ -46,6 +46,8 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly localRun?: boolean | undefined;
     /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
     readonly maxPerJob?: number | undefined;
+    /** Whether its saved batch has another package's fingerprint. */
+    readonly isChanged?: boolean | undefined;
   };
 
 /** How a draw gets its seed. */

@@ -40,10 +40,10 @@ export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string 
   }
 }
 
-/** Saves which call started a run or batch that has no idempotency key, or that its caller knows of it. */
+/** Saves which call started or continued a run or batch that has no idempotency key. */
 export async function indexCall(store: RunStore, run: Indexed): Promise<void> {
   for (const entry of toCallEntries(run)) await store.put(entry, MARKER);
-  if (run.callHash === undefined) await markKnown(store, run.key);
+  await markKnown(store, run.key);
 }
 
 /** Saves that a run needn't stop any call for lack of a call hash. */
@@ -63,7 +63,7 @@ export async function markClosed(store: RunStore, run: Indexed): Promise<void> {
 
   await store.put(CLOSED_PREFIX + run.key, MARKER);
   for (const entry of toCallEntries(run)) await store.delete(entry);
-  if (run.callHash === undefined) await store.delete(KNOWN_PREFIX + run.key);
+  await store.delete(KNOWN_PREFIX + run.key);
 }
 
 /** The keys of the runs without an idempotency key that aren't marked as closed. */
@@ -75,13 +75,12 @@ export async function listUnclosedKeys(store: RunStore, prefix: string = RUN_PRE
   return keys.filter((key) => !closed.has(CLOSED_PREFIX + key));
 }
 
-/** Those of these keys that are neither indexed by their call nor marked as known. */
+/** Those of these keys that aren't marked as known. */
 export async function listUnknownKeys(store: RunStore, keys: readonly string[]): Promise<string[]> {
   if (keys.length === 0) return [];
 
-  const entries = [...(await store.keys(CALL_PREFIX)), ...(await store.keys(KNOWN_PREFIX))];
-  const known = new Set(entries.map((entry) => entry.replace(/^(?:call-\w+|known)-/, "")));
-  return keys.filter((key) => !known.has(key));
+  const known = new Set(await store.keys(KNOWN_PREFIX));
+  return keys.filter((key) => !known.has(KNOWN_PREFIX + key));
 }
 
 export function isRunWithoutId(key: string): boolean {

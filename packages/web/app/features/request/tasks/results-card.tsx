@@ -10,16 +10,25 @@ import { routes } from "../../../routes.ts";
 import { Button, Card, ErrorNote, Note } from "../../../ui/index.ts";
 import type { TaskResults } from "./all-results.ts";
 import { TaskTable } from "./task-table.tsx";
-import { tryAgain } from "./try-again.ts";
+import { requestRest, tryAgain } from "./try-again.ts";
 
 /** The limit of a spreadsheet cell. */
 const LONGEST_CELL = 32_000;
 
 /** One table of all results, and what to do about those that are missing. */
-export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all: TaskResults }): ReactNode {
+export function ResultsCard({
+  run,
+  all,
+  isOutdated,
+}: {
+  readonly run: TaskRun;
+  readonly all: TaskResults;
+  readonly isOutdated: boolean;
+}): ReactNode {
   const { rows, results, reasons } = all;
   const [failure, setFailure] = useState<unknown>();
   const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
+  const left = isOutdated ? [...results.keys()].filter((number) => results[number] === undefined) : [];
   const isDone = !results.includes(undefined);
   const { columns, lines, files } = useMemo(
     () => taskTable(rows, results, reasons, LONGEST_CELL),
@@ -61,6 +70,18 @@ export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all:
               Run these again
             </Button>
           </Note>
+        )}
+        {left.length === 0 ? undefined : (
+          <div className="row">
+            <Button
+              isSmall
+              onPress={() => {
+                requestRest(run, all, left).then(() => navigate(routes.request.slice(1)), setFailure);
+              }}
+            >
+              Make a new request for the rest
+            </Button>
+          </div>
         )}
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
         {isDone ? <EvictionNote /> : undefined}

@@ -1,3 +1,4 @@
+import { isQuorateError } from "@quorate/core";
 import { type ReactNode, useEffect, useMemo } from "react";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
@@ -80,12 +81,17 @@ function Run({ run, running }: { readonly run: TaskRun; readonly running: Runnin
         {isDone ? <BatchAgreement run={run} /> : progress}
         {error ? <ErrorNote error={error} /> : undefined}
         <Checks run={run} />
-        {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
+        {data === undefined ? undefined : <ResultsCard run={run} all={data} isOutdated={isOutdated(running)} />}
         {isDone ? progress : undefined}
         {isDone && jobId !== undefined ? <RunAgain jobId={jobId} /> : undefined}
       </div>
     </Page>
   );
+}
+
+/** Whether inputs are left that this run can never request. */
+function isOutdated({ problems }: Running): boolean {
+  return [...problems.values()].some((problem) => isQuorateError(problem, "BATCH_OUTDATED"));
 }
 
 /** What this browser's own runs say about the results. */
@@ -146,13 +152,14 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     navigate(routes.jobs.slice(1));
   };
   const { step, problems, error } = running;
+  const isOnlyOutdated = isOutdated(running) && opened === ended.length;
 
   const renderActions = (): ReactNode => {
     if (step !== undefined || (isDone && !hasMoney)) return undefined;
     if (running.canStart)
       return (
         <div className="row">
-          {isDone ? undefined : (
+          {isDone || isOnlyOutdated ? undefined : (
             <Button kind="primary" onPress={running.start}>
               {problems.size > 0 || error !== undefined ? "Try again" : "Continue"}
             </Button>
@@ -175,7 +182,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {step === undefined || step === "finality" ? undefined : (
           <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
         )}
-        {isDone ? undefined : (
+        {isDone || isOutdated(running) ? undefined : (
           <p className="soft">
             {opened === jobs
               ? "Everything is paid for. You may close this page, and come back for the results."
@@ -192,7 +199,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           <ErrorNote key={message} error={problem} />
         ))}
         {error === undefined ? undefined : <ErrorNote error={error} />}
-        {step !== undefined || opened === jobs ? undefined : (
+        {step !== undefined || opened === jobs || isOutdated(running) ? undefined : (
           <p className="soft">
             The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.
           </p>
