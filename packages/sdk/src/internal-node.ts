@@ -22,7 +22,7 @@ export { adviseOption } from "./jobs/advise-option.ts";
 export { isUnhashed, LOADER_VERSION } from "./jobs/find/call-hash.ts";
 export { matchRuns } from "./jobs/find/match-runs.ts";
 export { checkProjectRun, NOT_CHECKED } from "./jobs/project-check.ts";
-export { getIdentities } from "./jobs/to-draft.ts";
+export { getIdentities, getInputPaths } from "./jobs/to-draft.ts";
 export { adviseProject, findMissingFile } from "./legacy/loader/index.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";

@@ -46,7 +46,9 @@ test("publishes a program and maps it over a table through a stop, resume and re
   const { id: _, ...released } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
   writeFileSync(join(out, "map.json"), JSON.stringify(released));
   await fails(["job", "map", "--resume", "--quorum", "3"], { code: "USAGE_TASKS", exit: 2 }, user);
-  const { cost, tables, ...mapped } = await ok(["job", "map", "--resume"], user);
+  const resumed = await quorate(["job", "map", "--resume", "--json"], user);
+  assert.equal(resumed.code, 5, resumed.stderr);
+  const { cost, tables, ...mapped } = JSON.parse(resumed.stdout.toString());
   assert.equal((tables as { rows: number }[])[0]?.rows, 4);
   assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1, jobs: 1, checked: 1, dishonest: [] });
   assert.ok(BigInt(cost as string) > 0n);

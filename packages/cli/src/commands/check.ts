@@ -16,6 +16,7 @@ import {
   toCheckJson,
   writeRequestedFiles,
 } from "../job/result/check-steps.ts";
+import { requireNoInput } from "../job/result/inputs.ts";
 import { parseRequirements } from "../job/result/requirements.ts";
 import { requireDestination, requireWritableFile, withOutOptions } from "../job/result/save-result.ts";
 import { requirePart } from "../parts.ts";
@@ -48,12 +49,16 @@ export function checkCommand(command: Command): void {
     .action(action(check));
 }
 
-async function check(context: Context, file: string, options: CheckOptions): Promise<void> {
+async function check(context: Context, file: string, typed: CheckOptions): Promise<void> {
+  const options = { ...typed, inputs: [file] };
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
   requireDestination(options);
   const required = parseRequirements(options);
-  if (options.badge !== undefined) requireWritableFile(options.badge);
+  if (options.badge !== undefined) {
+    requireNoInput([options.badge], options.inputs, "--badge");
+    requireWritableFile(options.badge);
+  }
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
 

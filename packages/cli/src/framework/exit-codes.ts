@@ -23,6 +23,7 @@ const noResult: ReadonlySet<string> = new Set([
   "JOB_INCONCLUSIVE",
   "JOB_FAILED",
   "JOB_REPORTED",
+  "MAP_TASKS_FAILED",
   "PREVIEW_FAILED",
   "PREVIEW_WRONG",
   "RESULT_EMPTY",

@@ -1,9 +1,10 @@
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs/internal";
 import type { FetchedOrigin } from "@quorate/sdk";
 import { getAutoLimits } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/internal/jobs";
+import { getInputPaths } from "@quorate/sdk/internal/node";
 import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
 import type { TableMapping } from "@quorate/tables/internal";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
@@ -12,12 +13,16 @@ import { findAnyProgram } from "./added-programs.ts";
 import { adviseForLink } from "./link-columns.ts";
 import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
-import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
+import { findProject, getProjectOptions, getStaleBuildWarnings, PROJECT_FILE } from "./project.ts";
 
 export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
 /** A program, and the limits that the user left open. */
-export type LoadedPackage = LoadedProgram & { readonly autoLimits: AutoLimits };
+export type LoadedPackage = LoadedProgram & {
+  readonly autoLimits: AutoLimits;
+  /** What it was made of on this computer. Not each of them is a file. */
+  readonly paths: readonly string[];
+};
 
 /** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &
@@ -86,7 +91,8 @@ export async function loadPackage(
       local: { folder: program },
     });
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
-    return notes.length === 0 ? pkg : { ...pkg, notes };
+    const paths = [join(program, PROJECT_FILE), ...pkg.paths];
+    return notes.length === 0 ? { ...pkg, paths } : { ...pkg, paths, notes };
   }
   if (!needsBundling(program, options)) return await loadFile(program, options, home, mayRehearse, hooks);
 
@@ -126,5 +132,6 @@ async function loadFile(
   const pkg = await loadProgram(source, loading).catch((error: unknown) => {
     throw options.isAnnounced ? adviseForLink(error) : error;
   });
-  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
+  const paths = [...getInputPaths(pkg), ...(options.origin ?? [])];
+  return { ...pkg, paths, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
 }

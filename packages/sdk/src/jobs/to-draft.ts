@@ -18,6 +18,8 @@ export type ProgramIdentities = {
   readonly loadHash: string | undefined;
   /** A draw with each other list that its table may have been locked as. */
   readonly loadOtherLists: (() => Promise<readonly Package[]>) | undefined;
+  /** The paths that it was read from, with those of the code that it imports. Not each of them is a file. */
+  readonly paths: readonly string[];
   readonly isUnmodified: (pkg: Package) => boolean;
 };
 
@@ -45,6 +47,11 @@ export function getIdentities(
   const identities = carried.get(pkg.files) ?? carried.get(pkg.manifest);
   const isLoaded = pkg.shared === undefined && identities?.isUnmodified(withLimits(toPackage(pkg), autoLimits));
   return isLoaded ? identities : undefined;
+}
+
+/** What `loadProgram` read on this computer for a package. */
+export function getInputPaths({ files }: Package): readonly string[] {
+  return carried.get(files)?.paths ?? [];
 }
 
 export function toDraft(client: JobClient, parameters: RunParameters): PackagedDraft {

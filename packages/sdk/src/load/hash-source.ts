@@ -79,7 +79,8 @@ function hashLocalFiles(source: ProgramSource, ready: Program | undefined): (rea
   }
 }
 
-function listPaths(source: ProgramSource, ready: Program | undefined): string[] {
+/** The paths that a source names, with the files of its folders. */
+export function listPaths(source: ProgramSource, ready: Program | undefined): string[] {
   const { program, stdin, data = [], files = {}, settings = {}, table } = source;
   const isPath = (name: string | undefined): name is string => name !== undefined && !Object.hasOwn(files, name);
 

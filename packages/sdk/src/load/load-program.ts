@@ -1,5 +1,6 @@
+import { findProgram } from "@quorate/programs";
 import { carryIdentities } from "../jobs/to-draft.ts";
-import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles } from "./hash-source.ts";
+import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles, listPaths } from "./hash-source.ts";
 import { makeProgram } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
@@ -36,7 +37,13 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
     inputsHash,
     loadHash,
     loadOtherLists,
+    paths: fileHashes?.map(([path = ""]) => path) ?? (await listNamedPaths(source, options)),
     isUnmodified: (other) => hashPackage(other) === packageHash,
   });
   return pkg;
+}
+
+async function listNamedPaths(source: ProgramSource, options: LoadOptions): Promise<readonly string[]> {
+  if (source.localFiles === false) return [];
+  return listPaths(source, await (options.findProgram ?? findProgram)(source.program));
 }

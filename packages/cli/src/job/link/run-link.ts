@@ -46,17 +46,18 @@ class AlreadyPublished extends Error {
 }
 
 /** @param argument The link or its file, as typed. */
-export async function runLink(context: Context, argument: string, source: LinkSource, typed: RunFlags): Promise<void> {
+export async function runLink(context: Context, argument: string, source: LinkSource, flags: RunFlags): Promise<void> {
   const { home, signal } = context;
   const links = await getLinkClient(context);
   const opened = await openLink(links, source, { signal });
 
   // Where a link hides its data, only the local result tells whether it has this count already.
-  const preview = opened.results.length > 0 || typed.preview !== false;
-  const label = typed.label ?? opened.announcement.name.slice(0, MAX_LABEL);
-  const { program, options } = applyLink(home, opened, { ...typed, preview, label });
-  const job = await loadJob(context, program, options);
+  const preview = opened.results.length > 0 || flags.preview !== false;
+  const label = flags.label ?? opened.announcement.name.slice(0, MAX_LABEL);
+  const { program, options } = applyLink(home, opened, { ...flags, preview, label });
+  const job = await loadJob(context, program, { ...options, inputs: [argument] });
   const { pkg } = job.work;
+  const typed = { ...flags, inputs: job.options.inputs };
 
   const notePath = getJobNotePath(home, opened.link, pkg);
   const note = readJobNote(notePath);
@@ -224,10 +225,10 @@ async function showPublished(
   links: LinkClient,
   opened: OpenedLink,
   { jobId, certificate }: Published,
-  { out, overwrite }: RunFlags,
+  { out, overwrite, inputs }: RunFlags,
 ): Promise<void> {
   const bytes = certificate.result;
-  if (out !== undefined) saveResult(out, bytes, overwrite);
+  if (out !== undefined) saveResult(out, bytes, { overwrite, inputs });
 
   forgetUnpublished(home, jobId);
   await keepLink(links, opened, signal);

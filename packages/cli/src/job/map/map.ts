@@ -19,6 +19,7 @@ import { lockFolder } from "../../state/locks.ts";
 import { fetchData } from "../request/origins.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import { parseCommitWindow } from "../request/request.ts";
+import { requireNoInputIn, toInputs } from "../result/inputs.ts";
 import { saveFiles } from "../result/save-result.ts";
 import { describeCost } from "../run/progress.ts";
 import { identifyWork } from "./identify-work.ts";
@@ -43,10 +44,14 @@ import { findFiles, readTasks } from "./tasks.ts";
 /** The wall time that providers allow by default. Longer jobs mean fewer jobs to pay for. */
 const MAX_WALL_TIME_S = 600;
 
+/** What a batch replaces in its folder. A task's own files are named after its number. */
+const WRITTEN = { names: ["results.csv", "map.json"], pattern: /^[1-9]\d*(\.txt$|\.bin$|\/)/i };
+
 /**
  * Runs a program once per table row or file. Rerunning the same command resumes it.
  *
  * @throws RetryableError `MAP_UNFINISHED` if a job gave no results. The other results are still written.
+ * @throws FatalError `MAP_TASKS_FAILED` after the report, if the program failed on a task.
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   await mapCommand(context, program, typed, undefined);
@@ -134,6 +139,9 @@ async function loadWork(
   const origins = await fetchData(context, options, "job map");
   const given = { ...timed, origins, ...(setsArguments && { arg: work.args }) };
   const pkg = await loadAndConfirm(context, pinned, given, false, { tasks: work.tasks, isPaying: true });
+  const inputs = toInputs([...pkg.paths, options.each, ...(options.eachFile ?? [])]);
+  requireNoInputIn(options.out, WRITTEN, inputs);
+
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
   return { work, pkg, programId };
 }
@@ -230,14 +238,16 @@ async function reportBatch(
     `${summary}. You paid ${describeCost(batch, token)} ${isRetry ? "for the retry" : "in all"}.`,
     ...checks,
   ];
-  if (failed > 0) {
-    lines.push(
-      "The table says why the others failed. Fix their input or the program, then run the same command with --retry.",
-    );
-  }
   context.output.result(
     { folder, tasks, done: tasks - failed, failed, cost, pruned, jobs: jobCount, checked, dishonest },
     lines,
+  );
+  if (failed === 0) return;
+
+  throw new FatalError(
+    "MAP_TASKS_FAILED",
+    `${pluralize(failed, "task")} failed, and the table says why. ` +
+      "Fix their input or the program, then run the same command with --retry.",
   );
 }
 
@@ -314,7 +324,7 @@ function writeResults(
 
   const isWhole = !results.includes(undefined);
   if (isWhole && failed !== undefined && !existsSync(join(folder, "failed.csv"))) write("failed.csv", failed);
-  saveFiles(folder, files, true);
+  saveFiles(folder, files, { overwrite: true });
   const good = results.filter((result) => result?.kind === "ok").length;
   return `${good} of ${pluralize(results.length, "task")} gave a result: ${join(folder, "results.csv")}`;
 }

@@ -18,6 +18,7 @@ import {
   reportVersions,
   requireResult,
 } from "../../package/preview.ts";
+import { toInputs } from "../result/inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { checkDrawOptions, toDrawRequest } from "./draw.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
@@ -32,6 +33,7 @@ const ROOT_ONLY =
 /** A command's program, with its data. */
 export type LoadedJob = {
   readonly program: string;
+  /** With the files that it was made of, in `inputs`. */
   readonly options: RequestOptions;
   readonly work: LoadedWork & { readonly pkg: LoadedPackage };
 };
@@ -41,12 +43,15 @@ export type LoadedJob = {
  *
  * @param program - A path, or the name of a ready program.
  */
-export async function loadJob(context: Context, program: string, options: RequestOptions): Promise<LoadedJob> {
+export async function loadJob(context: Context, program: string, typed: RequestOptions): Promise<LoadedJob> {
   const { output, signal } = context;
-  checkFlags(options);
+  checkFlags(typed);
 
-  const { origins, snapshot } = (await fetchRunData(context, options)) ?? {};
-  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true, { isPaying: true });
+  const { origins, snapshot } = (await fetchRunData(context, typed)) ?? {};
+  const pkg = await loadAndConfirm(context, program, { ...typed, origins }, true, { isPaying: true });
+  const options = { ...typed, inputs: toInputs([...(typed.inputs ?? []), ...pkg.paths]) };
+  requireDestination(options);
+
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);

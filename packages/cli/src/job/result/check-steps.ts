@@ -113,7 +113,7 @@ export async function writeRequestedFiles(
   options: CheckOptions,
 ): Promise<void> {
   const { sentence, caveats, settlement, package: pkg } = checked;
-  if (options.out !== undefined) saveResult(options.out, certificate.result, options.overwrite);
+  if (options.out !== undefined) saveResult(options.out, certificate.result, options);
 
   if (options.save !== undefined) {
     if (pkg === undefined)

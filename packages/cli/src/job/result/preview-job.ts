@@ -8,6 +8,7 @@ import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package
 import { sizeProgram } from "../../package/preview.ts";
 import { findLinkSource } from "../link/link-source.ts";
 import { typedSeedWarnings } from "../request/typed-seed.ts";
+import { toInputs } from "./inputs.ts";
 import { describeFiles, print, summarize } from "./print-result.ts";
 import { type OutOptions, requireDestination, saveResult } from "./save-result.ts";
 
@@ -27,6 +28,8 @@ export async function previewJob(
 
   const origins = options.origin && (await (await import("../request/origins.ts")).fetchData(context, options));
   const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
+  const destination = { ...typed, inputs: toInputs([argument, ...pkg.paths]) };
+  requireDestination(destination);
   await link?.requireRules(pkg);
   for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
     out.warn(text);
@@ -58,7 +61,7 @@ export async function previewJob(
   if (bytes.length === 0) out.warn(EMPTY_RESULT);
   const costLine = await cost;
   if (costLine !== undefined) out.step(costLine);
-  if (options.out !== undefined) saveResult(options.out, bytes, options.overwrite);
+  if (options.out !== undefined) saveResult(options.out, bytes, destination);
   if (files.size > 0)
     out.step(options.out === undefined ? "to look at the files, add --out FOLDER" : `the files are in ${options.out}`);
   const names = files.size === 0 ? {} : { files: [...files.keys()] };

@@ -19,6 +19,7 @@ import { isLocal, type Network } from "../../state/config.ts";
 import { detail, shortId } from "../run/progress.ts";
 import { proposeShows } from "./certificate-prompt.ts";
 import { findDisclosureWarning } from "./certificate-warnings.ts";
+import { readInputs, requireNoInput } from "./inputs.ts";
 import { describeFiles, type PackageSource, print } from "./print-result.ts";
 import { type OutOptions, requireWritableFile, saveResult } from "./save-result.ts";
 
@@ -32,7 +33,7 @@ export async function showResult(
   result: Pick<RunOutput, "jobId" | "bytes" | "from" | "resultHash" | "verified" | "recomputed"> & {
     readonly confirmed?: boolean;
   },
-  { out: path, overwrite }: OutOptions,
+  { out: path, overwrite, inputs }: OutOptions,
   getPackage: PackageSource,
   members: object = {},
 ): Promise<void> {
@@ -51,7 +52,7 @@ export async function showResult(
 
   const { output: printed, files } = readProgramResult(bytes);
   const known = { jobId, from, resultHash, confirmed, verified, recomputed, ...members };
-  if (path !== undefined) saveResult(path, bytes, overwrite);
+  if (path !== undefined) saveResult(path, bytes, { overwrite, inputs });
   if (files.size > 0) {
     const where =
       path === undefined ? `: ${context.next(`job result ${shortId(jobId)} --out FOLDER`)}` : ` and saved in ${path}`;
@@ -94,7 +95,10 @@ export async function certify(
   requireResult: () => Promise<unknown>,
 ): Promise<void> {
   const { output, signal } = context;
-  if (out !== undefined) requireWritableFile(out);
+  if (out !== undefined) {
+    requireNoInput([out], readInputs(context.home, jobId));
+    requireWritableFile(out);
+  }
   if (title !== undefined) parseCertificateTitle(title);
   const isAsking = show === undefined && process.stdin.isTTY && process.stderr.isTTY && !output.json;
   const typed = parseShows(show);

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
 import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { packageTasks, taskTable } from "@quorate/sdk/internal/tasks";
+import { requireNoInputIn, toInputs } from "./inputs.ts";
 import { describeTasks } from "./print-result.ts";
 import { requireDestination, saveFiles, saveResult } from "./save-result.ts";
 
@@ -52,7 +53,7 @@ test("never overwrites silently, but allows rewriting identical content", async 
   saveResult(folder, first);
   assert.throws(() => saveResult(folder, second), { code: "FILE_EXISTS", message: /a already exists/ });
   assert.deepEqual(readdirSync(folder), ["a", "b"]);
-  saveResult(folder, second, true);
+  saveResult(folder, second, { overwrite: true });
   assert.equal(readFileSync(join(folder, "a"), "utf8"), "2");
 });
 
@@ -65,7 +66,7 @@ test("never follows a symlink", async () => {
   symlinkSync(join(outside, "kept"), join(out, "file"));
   for (const name of ["link/new", "file"]) {
     const result = await resultWith({ [name]: "x" });
-    assert.throws(() => saveResult(out, result, true), { code: "FILE_EXISTS" });
+    assert.throws(() => saveResult(out, result, { overwrite: true }), { code: "FILE_EXISTS" });
   }
   assert.deepEqual(readdirSync(outside), ["kept"]);
   assert.equal(readFileSync(join(outside, "kept"), "utf8"), "kept");
@@ -104,7 +105,8 @@ test("prints one line per task in a terminal, and any other result unchanged", a
 
 test("saves nothing if a name would escape the folder or follow a symlink", () => {
   const out = join(folder, "out");
-  const save = (name: string) => saveFiles(out, new Map(["fine.txt", name].map((each) => [each, utf8("x")])), true);
+  const save = (name: string) =>
+    saveFiles(out, new Map(["fine.txt", name].map((each) => [each, utf8("x")])), { overwrite: true });
   for (const name of ["../outside.txt", "a/../../b", "/etc/profile", "..\\b", ".profile", "a//b", "a\nb"]) {
     assert.throws(() => save(name), { code: "FILE_UNUSABLE", message: /isn't a safe file name/ });
   }
@@ -113,4 +115,29 @@ test("saves nothing if a name would escape the folder or follow a symlink", () =
   symlinkSync(folder, join(out, "1"));
   assert.throws(() => save("1/outside.txt"), { code: "FILE_EXISTS" });
   assert.deepEqual([readdirSync(folder), readdirSync(out)], [["out"], ["1"]]);
+});
+
+test("no output replaces an input, under any of its paths", async () => {
+  const [input, link, alias] = [join(folder, "1.txt"), join(folder, "link"), join(folder, "alias")];
+  writeFileSync(input, "hours");
+  symlinkSync(input, link);
+  symlinkSync(folder, alias);
+  const options = { overwrite: true, inputs: toInputs([link, folder, "missing"]) };
+  const refusal = { code: "FILE_EXISTS", message: /is an input of this job/ };
+
+  for (const out of [input, link, join(alias, "1.txt")]) {
+    assert.throws(() => requireDestination({ ...options, out }), refusal);
+    assert.throws(() => saveResult(out, utf8("42"), options), refusal);
+  }
+  const result = await resultWith({ "a.txt": "1", "1.txt": "2" });
+  assert.throws(() => requireDestination({ ...options, out: alias }, result), refusal);
+  assert.throws(() => saveResult(alias, result, options), refusal);
+
+  assert.throws(() => requireNoInputIn(alias, { names: [], pattern: /^\d\.txt$/ }, options.inputs), refusal);
+  assert.throws(() => requireNoInputIn(folder, { names: ["link"], pattern: /^$/ }, options.inputs), refusal);
+  requireNoInputIn(folder, { names: ["results.csv"], pattern: /^\d\.bin$/ }, options.inputs);
+
+  saveFiles(folder, new Map([["1.txt", utf8("hours")]]), options);
+  assert.equal(readFileSync(input, "utf8"), "hours");
+  assert.deepEqual(readdirSync(folder).sort(), ["1.txt", "alias", "link"]);
 });

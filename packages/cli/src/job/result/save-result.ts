@@ -4,9 +4,16 @@ import { FatalError, readProgramResult } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { toLocalName } from "./file-names.ts";
+import { requireNoInput } from "./inputs.ts";
 
-export type OutOptions = { readonly out?: string; readonly overwrite?: boolean };
+export type OutOptions = {
+  readonly out?: string;
+  readonly overwrite?: boolean;
+  /** The files that the job was made of. Not even `overwrite` replaces them. */
+  readonly inputs?: readonly string[] | undefined;
+};
 
+type Replacing = { readonly overwrite?: boolean | undefined } & Pick<OutOptions, "inputs">;
 type Files = ReadonlyMap<string, Uint8Array>;
 
 /** Adds the options that say where a result goes. */
@@ -22,14 +29,15 @@ export function withOutOptions(command: Command): Command {
  * @param result - If it's already known.
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
  */
-export function requireDestination({ out, overwrite }: OutOptions, result?: Uint8Array): void {
+export function requireDestination({ out, overwrite, inputs }: OutOptions, result?: Uint8Array): void {
   if (out === undefined) return;
+  requireNoInput([out], inputs);
   const isFolder = statSync(out, { throwIfNoEntry: false })?.isDirectory() === true;
   requireFolder(isFolder ? out : dirname(resolve(out)));
   if (result === undefined) return;
   const { files } = readProgramResult(result);
   if (files.size === 0) requireWritableFile(out);
-  else requireFree(out, files, overwrite === true);
+  else requireFree(out, files, { overwrite, inputs });
 }
 
 /**
@@ -38,14 +46,15 @@ export function requireDestination({ out, overwrite }: OutOptions, result?: Uint
  *
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`, before anything is written
  */
-export function saveResult(out: string, result: Uint8Array, overwrite = false): void {
+export function saveResult(out: string, result: Uint8Array, options: Replacing = {}): void {
   const { files } = readProgramResult(result);
   if (files.size === 0) {
+    requireNoInput([out], options.inputs);
     requireWritableFile(out);
     safeWriteFile(out, result, SHARED);
     return;
   }
-  saveFiles(out, files, overwrite);
+  saveFiles(out, files, options);
 }
 
 /**
@@ -54,8 +63,8 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
  *
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
  */
-export function saveFiles(out: string, files: Files, overwrite = false): void {
-  requireFree(out, files, overwrite);
+export function saveFiles(out: string, files: Files, options: Replacing = {}): void {
+  requireFree(out, files, options);
   const known = new Set([...files.keys()].filter((name) => existsSync(join(out, toLocalName(name)))));
   for (const [name, content] of files) {
     const path = join(out, toLocalName(name));
@@ -78,7 +87,7 @@ function requireFolder(folder: string): void {
     throw new FatalError("FILE_UNUSABLE", `${folder} is a file, so nothing can be saved in it. Choose another path.`);
 }
 
-function requireFree(folder: string, files: Files, overwrite: boolean): void {
+function requireFree(folder: string, files: Files, { overwrite = false, inputs }: Replacing): void {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false) {
     throw new FatalError("FILE_UNUSABLE", `${folder} is a file, and the program wrote several. Name a folder.`);
   }
@@ -86,7 +95,12 @@ function requireFree(folder: string, files: Files, overwrite: boolean): void {
   if (unsafe !== undefined) {
     throw new FatalError("FILE_UNUSABLE", `${JSON.stringify(unsafe)} isn't a safe file name, so nothing was saved.`);
   }
-  const taken = [...files].filter(([name, content]) => isTaken(folder, toLocalName(name), content, overwrite));
+
+  const changed = [...files].filter(([name, content]) => isTaken(folder, toLocalName(name), content, false));
+  const paths = changed.map(([name]) => join(folder, toLocalName(name)));
+  requireNoInput(paths, inputs);
+
+  const taken = changed.filter(([name, content]) => isTaken(folder, toLocalName(name), content, overwrite));
   const [first] = taken;
   if (first !== undefined) throw createConflictError(join(folder, toLocalName(first[0])), taken.length);
 }

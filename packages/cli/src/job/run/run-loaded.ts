@@ -51,7 +51,8 @@ export async function runLoadedJob(
     quorate.runJob({ ...request, ...repair, maxTotal, frontEnd }, call).catch((error: unknown) => {
       throw explainCap(error, options, token) ?? error;
     });
-  await followRun(context, quorate.client, { token, options, getPackage, start, publication: link });
+  const flags = { ...options, inputs: job.options.inputs };
+  await followRun(context, quorate.client, { token, options: flags, getPackage, start, publication: link });
 }
 
 function confirmLock(context: Context, options: RunFlags): Promise<void> {

@@ -32,6 +32,7 @@ import { getJobClient } from "../client.ts";
 import { chooseCommand, isUnpublished, RUN_LINK } from "../link/unpublished-jobs.ts";
 import { confirm, nobodyTrusted, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
 import { createOptionFormatter } from "../request/terms.ts";
+import { readInputs, saveInputs } from "../result/inputs.ts";
 import type { PackageSource } from "../result/print-result.ts";
 import { type CertifyOptions, certify, showResult } from "../result/result.ts";
 import { type OutOptions, requireDestination } from "../result/save-result.ts";
@@ -44,7 +45,7 @@ import { jobsUnmatched } from "./unmatched-jobs.ts";
 /** `job resume` */
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
   const jobId = findJobId(context.home, job);
-  requireDestination(options);
+  requireDestination({ ...options, inputs: readInputs(context.home, jobId) });
   const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
 
   await withLinkWarning(context, client, jobId, () => continueRun(context, client, jobId, options));
@@ -92,9 +93,10 @@ async function withLinkWarning(
 export async function fetchResult(
   context: Context,
   job: string,
-  options: OutOptions & { readonly wait?: string },
+  typed: OutOptions & { readonly wait?: string },
 ): Promise<void> {
   const jobId = findJobId(context.home, job);
+  const options = { ...typed, inputs: readInputs(context.home, jobId) };
   const deliveryTimeoutMs = parseWait(options);
   const client = await getJobClient(context, { signs: true, opens: jobId });
   const show = (result: CheckedResult): Promise<void> =>
@@ -180,9 +182,10 @@ export async function continueRun(
 ): Promise<void> {
   const run = await findRun(client.runStore, jobId);
   const token = await getJobToken(context, jobId);
+  const inputs = options.inputs ?? readInputs(context.home, jobId);
   await followRun(context, client, {
     token,
-    options: { ...options, public: run?.public ?? options.public ?? false },
+    options: { ...options, inputs, public: run?.public ?? options.public ?? false },
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
     start: (call) => resumeRun(client, jobId, { ...call, verify: false }),
@@ -218,7 +221,10 @@ export async function followRun(
   const onEvent: RunOptions["onEvent"] = (event) => {
     if ("jobId" in event) jobId = event.jobId;
     if (event.type === "resumed") isResumed = true;
-    if (event.type === "requested" || event.type === "resumed") publication?.onRequested(event.jobId);
+    if (event.type === "requested" || event.type === "resumed") {
+      saveInputs(context.home, event.jobId, options.inputs);
+      publication?.onRequested(event.jobId);
+    }
     part = PHASE_AFTER[event.type] ?? part;
     call.onEvent?.(event);
     if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));

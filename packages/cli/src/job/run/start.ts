@@ -9,6 +9,7 @@ import { loadJob, toJobRequest } from "../request/job-request.ts";
 import { requireTrust, requireYes } from "../request/panel.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel } from "../request/second-panel.ts";
+import { saveInputs } from "../result/inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { shortId, showEvents } from "./progress.ts";
 import { parseWaits, stoppedEarly } from "./run.ts";
@@ -30,6 +31,7 @@ export async function requestJob(context: Context, program: string, options: Req
   });
 
   const jobId = attempts[0]?.jobId as Hex;
+  saveInputs(context.home, jobId, job.options.inputs);
   output.result({ jobId, escrowBound }, [
     `Job ${jobId}`,
     `Starting it costs at most ${token.format(escrowBound)}, plus gas.`,

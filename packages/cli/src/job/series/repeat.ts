@@ -18,10 +18,11 @@ import { type OpenOptions, offerTrust } from "../request/panel.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
+import { requireNoInputIn, toInputs } from "../result/inputs.ts";
 import { type CertifyOptions, howToCheck, NO_EVIDENCE_NOTE, parseShows } from "../result/result.ts";
 import { describeCost } from "../run/progress.ts";
 import { advise, getRunOptions } from "../run/run.ts";
-import { PERIOD, requireFolder, resolveFiles } from "./period-files.ts";
+import { PERIOD, parseFileOption, requireFolder, resolveFiles } from "./period-files.ts";
 import { publishSeries, readSeries, type Series } from "./series.ts";
 
 export type RepeatOptions = RequestOptions &
@@ -33,6 +34,9 @@ export type RepeatOptions = RequestOptions &
     readonly budget: string;
     readonly publish: string;
   };
+
+/** What a series replaces in its folder. A certificate is named after its period. */
+const WRITTEN = { names: ["series.json", "index.html"], pattern: /^\d{4}-\d\d(-\d\d)?\.json$/i };
 
 /**
  * Runs a program for each period that has data but no result, and publishes the certificates. It exits when nothing is
@@ -61,6 +65,10 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const budget = token.parse(options.budget, "--budget");
   const secondPanel = parseSecondPanel(options, token);
   const now = getPeriod(every, Date.now());
+
+  // The page is also written if no period is loaded.
+  const named = listFiles(options).map((text) => parseFileOption(text).place.replaceAll(PERIOD, now));
+  requireNoInputIn(folder, WRITTEN, toInputs([program, ...named]), "--publish");
 
   const lock = lockFolder(home, "series", folder);
   try {
@@ -159,7 +167,9 @@ async function toPeriodRequest(
       preview: true,
     };
 
-    return toJobRequest(context, await loadJob(context, program, all), token);
+    const job = await loadJob(context, program, all);
+    requireNoInputIn(options.publish, WRITTEN, job.options.inputs ?? [], "--publish");
+    return toJobRequest(context, job, token);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
