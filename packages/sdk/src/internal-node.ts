@@ -31,7 +31,7 @@ export { previewIsolated } from "./load/preview.ts";
 export { toPackagePath } from "./load/project/package-path.ts";
 export { expandData, nameInPackage, parseNamedFile, readInput } from "./load/read-files.ts";
 export { withFileLines } from "./load/run-warnings.ts";
-export { mayBeSecret } from "./load/secrets.ts";
+export { addSecretFile, describeLeftOut, mayBeSecret, splitSecrets } from "./load/secrets.ts";
 export { type AmbiguityOptions, describeAmbiguity, resolveAmbiguities } from "./load/table-ambiguities.ts";
 export type { AskAboutTable, ConfirmMapping, FileReport, OptionSpelling } from "./load/types.ts";
 export { findUnsetValues } from "./load/warnings.ts";

@@ -37,6 +37,8 @@ export type GlobalOptions = {
 /** What a command works with. Anything that is slow or prompts the user is created on first use. */
 export type Context = {
   readonly home: string;
+  /** The path of `--passphrase-file`. */
+  readonly passphraseFile?: string | undefined;
   readonly config: Config;
   readonly output: Output;
   readonly logger: Logger;
@@ -117,6 +119,7 @@ export function createContext(
 
   const context: Context = {
     home,
+    passphraseFile: options.passphraseFile,
     config,
     output,
     logger,

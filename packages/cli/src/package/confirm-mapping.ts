@@ -1,6 +1,6 @@
 import { FatalError, shellWord } from "@quorate/core/internal";
 import { readTableRecord } from "@quorate/sdk/internal";
-import type { ConfirmMapping } from "@quorate/sdk/internal/node";
+import { addSecretFile, type ConfirmMapping } from "@quorate/sdk/internal/node";
 import type { MappingReview, TableMapping } from "@quorate/tables/internal";
 import type { Context } from "../framework/context.ts";
 import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts";
@@ -66,6 +66,7 @@ export async function loadAndConfirm(
       return askUser(file, doubt);
     });
 
+  if (context.passphraseFile !== undefined) addSecretFile(context.passphraseFile);
   const preview = options.preview !== false && createNamePreview(context);
   const pkg = await loadPackage(program, options, home, mayRehearse, {
     ...(ask && { ask, confirmMapping: options.isAnnounced ? undefined : confirmMapping }),

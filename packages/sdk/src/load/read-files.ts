@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { FatalError, isQuorateError, isSafeFileName, MAX_PACKAGE_BYTES, safeFileNames } from "@quorate/core/internal";
 import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/internal/node";
+import { describeLeftOut, splitSecrets } from "./secrets.ts";
 
 /**
  * Converts a file name to the characters that a package allows.
@@ -14,7 +15,36 @@ export function nameInPackage(name: string): string {
   return name.split("/").map(safe).join("/");
 }
 
-/** Expands one entry of `data`. A folder's files stay in a folder of that name, which Python packages need. */
+/**
+ * Expands the entries of `data` like {@link expandData}, but a file that may hold a secret is only sent if it's named
+ * itself. There's a note for each that is left out.
+ *
+ * @throws FatalError `USAGE_FILE` if that leaves nothing of an entry.
+ */
+export function expandSentData(entries: readonly string[]): { data: string[]; notes: string[] } {
+  const toPath = (text: string): string => parseNamedFile(text).path;
+  const named = new Set(entries.map((text) => resolve(toPath(text))));
+  const notes = new Set<string>();
+
+  const data = entries.flatMap((text) => {
+    const found = expandData(text);
+    if (found[0] === text) return found;
+
+    const { sent, secret } = splitSecrets(toPath(text), found.map(toPath));
+    const leftOut = secret.filter((path) => !named.has(resolve(path))).map(describeLeftOut);
+    if (leftOut.length === found.length) throw new FatalError("USAGE_FILE", leftOut.join("\n"));
+
+    for (const note of leftOut) notes.add(note);
+    const kept = new Set(sent);
+    return found.filter((each) => kept.has(toPath(each)));
+  });
+  return { data, notes: [...notes] };
+}
+
+/**
+ * Expands one entry of `data`, secrets included. A folder's files stay in a folder of that name, which Python packages
+ * need. What is sent comes from {@link expandSentData}.
+ */
 export function expandData(text: string): readonly string[] {
   const found = isPattern(text) ? matching(text) : [];
   if (found.length > 0) return found.flatMap(expandData);

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core/internal";
 import type { BatchOutput, BatchProblem } from "@quorate/sdk/internal/jobs";
-import { getIdentities } from "@quorate/sdk/internal/node";
+import { addSecretFile, getIdentities } from "@quorate/sdk/internal/node";
 import { type Tasks, taskTable } from "@quorate/sdk/internal/tasks";
 import { describeGuessedLines } from "@quorate/tables/internal";
 import { chooseToken } from "../../chain/token.ts";
@@ -63,7 +63,8 @@ async function mapCommand(
   typed: MapOptions,
   claimedCall: string | undefined,
 ): Promise<void> {
-  const options = findFiles(typed);
+  if (context.passphraseFile !== undefined) addSecretFile(context.passphraseFile);
+  const options = findFiles(typed, (text) => context.output.warn(text));
   const { work, pkg, programId } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;

@@ -102,3 +102,13 @@ test("an ambiguous number only matters in a column that the tasks use", async ()
   assert.deepEqual((await readTasks({ each, decimal: "," })).rows, [{ name: "Ada", pay: "1250" }]);
   assert.deepEqual((await readTasks({ each, arg: ["{name}"] })).rows, [{ name: "Ada", pay: "1.250" }]);
 });
+
+test("a folder's secrets become no tasks, and each gets a note", () => {
+  mkdirSync(join(folder, "mixed"));
+  const [list, secret] = [file("mixed/list.txt", "1"), file("mixed/passphrase", "2")];
+  const notes: string[] = [];
+
+  assert.deepEqual(findFiles({ eachFile: [join(folder, "mixed")] }, (note) => notes.push(note)).eachFile, [list]);
+  assert.match(notes.join(), /^\S*passphrase isn't sent/);
+  assert.deepEqual(findFiles({ eachFile: [join(folder, "mixed/*"), secret] }, assert.fail).eachFile, [list, secret]);
+});

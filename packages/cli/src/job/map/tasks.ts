@@ -1,12 +1,14 @@
 import { readFileSync, statSync } from "node:fs";
-import { isAbsolute, relative } from "node:path";
+import { isAbsolute, relative, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/internal/node";
 import {
   type AmbiguityOptions,
   type AskAboutTable as Ask,
+  describeLeftOut,
   type FileReport,
   resolveAmbiguities,
+  splitSecrets,
   toPackagePath,
 } from "@quorate/sdk/internal/node";
 import {
@@ -31,18 +33,26 @@ export type TaskOptions = TableOptions & {
 const MAX_TABLE_BYTES = 64 * 1_048_576;
 
 /**
- * Expands a folder, or a glob such as `'scans/*.txt'`, into files.
+ * Expands a folder, or a glob such as `'scans/*.txt'`, into files, except those that may hold a secret.
  *
+ * @param warn - Called for each file that is left out.
  * @throws FatalError `USAGE_TASKS` if nothing matches
  */
-export function findFiles<T extends TaskOptions>(options: T): T {
+export function findFiles<T extends TaskOptions>(options: T, warn: (text: string) => void = () => {}): T {
   const { each, eachFile } = options;
+  const named = new Set(eachFile?.map((path) => resolve(path)));
   const isMany = (path: string): boolean => isPattern(path) || isFolder(path);
   const resolveFiles = (path: string): readonly string[] => {
     if (!isMany(path)) return [path];
     const found = isFolder(path) ? filesIn(path) : matching(path).filter((file) => !isFolder(file));
     if (found.length === 0) throw new FatalError("USAGE_TASKS", `No files were found for ${path}. Check the path.`);
-    return found;
+
+    const { sent, secret } = splitSecrets(path, found);
+    const notes = secret.filter((file) => !named.has(resolve(file))).map(describeLeftOut);
+    if (notes.length === found.length) throw new FatalError("USAGE_TASKS", notes.join("\n"));
+
+    for (const note of notes) warn(note);
+    return sent;
   };
   if (eachFile !== undefined) return { ...options, eachFile: eachFile.flatMap(resolveFiles) };
   return each !== undefined && isMany(each) ? { ...options, each: undefined, eachFile: resolveFiles(each) } : options;
