@@ -173,10 +173,14 @@ function configureSubcommands(command: Command, path: string): void {
  * Runs a command line, and returns the exit code.
  *
  * @param given - The arguments after the program's name.
- * @param output - Creates the output. Also called for errors, which can occur before any command runs.
+ * @param create - Creates the output. Also called for errors, which can occur before any command runs.
  * @throws PartMissing
  */
-export async function run(given: readonly string[], output: (json: boolean) => Output): Promise<ExitCode> {
+export async function run(given: readonly string[], create: (json: boolean) => Output): Promise<ExitCode> {
+  // An error goes through its command's output, which knows whether the one line of JSON is used up.
+  const outputs = new Map<boolean, Output>();
+  const output = (json: boolean): Output => outputs.getOrInsertComputed(json, create);
+
   const argv = translateUnitCommand(given);
   const end = argv.indexOf("--");
   const json = argv.slice(0, end < 0 ? undefined : end).includes("--json");

@@ -81,6 +81,7 @@ test("downloads the providers' Node only if it's missing, and never falls back t
 test("refuses to pay for a program that fails, never ends or has no output", async () => {
   const fuel = 20_000_000;
   const program = (text: string): LoadedPackage => ({
+    paths: [],
     autoLimits: {},
     manifest: { ...pkg.manifest, limits: { ...limits, fuel } },
     files: new Map([["sum.js", new TextEncoder().encode(text)]]),
