@@ -4,4 +4,3 @@ export { findRuntime, languages, runtimeOf, runtimes } from "./catalog.ts";
 export * from "./index.ts";
 export { choosePython } from "./python/choose-python.ts";
 export { describeVersions, explainScriptError } from "./python/explain-run.ts";
-export { findScriptWarnings } from "./warnings.ts";

@@ -34,7 +34,6 @@ export { withFileLines } from "./load/run-warnings.ts";
 export { addSecretFile, describeLeftOut, mayBeSecret, splitSecrets } from "./load/secrets.ts";
 export { type AmbiguityOptions, describeAmbiguity, resolveAmbiguities } from "./load/table-ambiguities.ts";
 export type { AskAboutTable, ConfirmMapping, FileReport, OptionSpelling } from "./load/types.ts";
-export { findUnsetValues } from "./load/warnings.ts";
 export * from "./node.ts";
 export { type FileQueryStoreOptions, fileQueryStore } from "./queries/storage/file-query-store.ts";
 export type { FileKeyStore, JobSummary } from "./requester/storage/file-key-store.ts";

@@ -1,7 +1,5 @@
-import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core/internal";
-import { findScriptWarnings } from "@quorate/runtimes/internal";
+import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES } from "@quorate/core/internal";
 import type { LoadedProgram, OptionSpelling, ProgramSource } from "@quorate/sdk/internal/node";
-import { findUnsetValues } from "@quorate/sdk/internal/node";
 import { toFlag } from "@quorate/tables/internal";
 import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
 
@@ -36,12 +34,7 @@ export const FLAG_SPELLING: OptionSpelling = {
 
 /** Warnings to show before a package runs. */
 export function getPackageWarnings(pkg: LoadedProgram): readonly string[] {
-  return [...(pkg.notes ?? []), ...findScriptWarnings(pkg)];
-}
-
-/** Warns about each value that a single run's SQL script uses but doesn't get. */
-export function getUnsetValueWarnings(pkg: Package): readonly string[] {
-  return findUnsetValues(pkg, FLAG_SPELLING);
+  return pkg.notes ?? [];
 }
 
 /**

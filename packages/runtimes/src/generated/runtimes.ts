@@ -251,19 +251,31 @@ export const described: readonly Runtime[] = [
     "endings": [
       ".sql"
     ],
-    "program": "sqlite-3.40.1.wasm",
+    "program": "sqlite-3.40.1-2.wasm",
     "args": [],
     "env": {},
     "limits": {
       "memoryBytes": 268435456
     },
     "files": {
-      "sqlite-3.40.1.wasm": {
-        "sha256": "2a8e7bac781dc1ec6cfc18ea2ffd35f47a6d1f6c0d7bef7a884efc46e2132604",
-        "cid": "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm",
-        "bytes": 1137747
+      "sqlite-3.40.1-2.wasm": {
+        "sha256": "bd27cc3a3418187de7f1159730168fbc2c7ab11d4cbcc320cff09e2257ae7ceb",
+        "cid": "bafybeicz63ruscl32rtpl5xwhfatwaf77pogpfbopuukcq7o2cursrsjda",
+        "bytes": 1148282
       }
-    }
+    },
+    "earlier": [
+      {
+        "args": [],
+        "files": {
+          "sqlite-3.40.1.wasm": {
+            "sha256": "2a8e7bac781dc1ec6cfc18ea2ffd35f47a6d1f6c0d7bef7a884efc46e2132604",
+            "cid": "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm",
+            "bytes": 1137747
+          }
+        }
+      }
+    ]
   }
 ];
 
@@ -285,4 +297,5 @@ export const locations: Readonly<Record<string, () => URL>> = {
   "python-pandas-backports/python-layer-2": () => new URL("../../runtimes/python-pandas/python-layer-2.br", import.meta.url),
   "ruby/ruby-3.4.1.wasm": () => new URL("../../runtimes/ruby/ruby-3.4.1.wasm.br", import.meta.url),
   "sqlite/sqlite-3.40.1.wasm": () => new URL("../../runtimes/sqlite/sqlite-3.40.1.wasm.br", import.meta.url),
+  "sqlite/sqlite-3.40.1-2.wasm": () => new URL("../../runtimes/sqlite/sqlite-3.40.1-2.wasm.br", import.meta.url),
 };

@@ -59,6 +59,7 @@ export const knownInterpreters: readonly KnownInterpreter[] = [
     builtIn: "usr",
   },
   plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
+  plain("SQLite 3.40.1", "sqlite-3.40.1-2.wasm", "bafybeicz63ruscl32rtpl5xwhfatwaf77pogpfbopuukcq7o2cursrsjda"),
   ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
   ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
   plain("Python 3.13.5", "python-3.13.5.wasm", PYTHON_3_13),

@@ -9,7 +9,6 @@ import { runLocally } from "../jobs/local-run.ts";
 import { hashSource } from "../load/hash-source.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { LoadedProgram, LoadOptions } from "../load/types.ts";
-import { findSandboxWarnings, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 
@@ -41,7 +40,7 @@ export async function loadWork(
     tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),
   };
   const pkg = await loadProgram(request, options);
-  for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
+  for (const warning of findWarnings(pkg)) warn(warning);
 
   return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };
 }
@@ -58,16 +57,10 @@ export function describeTables({ tables = [] }: LoadedProgram): TableReading[] {
   return tables.map((table) => ({ ...table, description: describeReport(table) }));
 }
 
-async function findWarnings(pkg: LoadedProgram, hasTasks: boolean): Promise<readonly string[]> {
+function findWarnings(pkg: LoadedProgram): readonly string[] {
   const mayHaveSeed = !pkg.isRehearsal && pkg.manifest.engine.name === "quickjs";
   const ready = mayHaveSeed ? programOfHash(programHashOf(pkg)) : undefined;
   const hasTypedSeed = ready !== undefined && getUnverifiedSeedSource(ready, pkg.manifest.args) !== undefined;
 
-  return [
-    ...(pkg.sends === undefined ? [] : [pkg.sends]),
-    ...(pkg.notes ?? []),
-    ...(await findSandboxWarnings(pkg)),
-    ...(hasTasks ? [] : findUnsetValues(pkg)),
-    ...(hasTypedSeed ? [TYPED_SEED] : []),
-  ];
+  return [...(pkg.sends === undefined ? [] : [pkg.sends]), ...(pkg.notes ?? []), ...(hasTypedSeed ? [TYPED_SEED] : [])];
 }

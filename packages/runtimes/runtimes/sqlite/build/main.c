@@ -2,13 +2,17 @@
  * SQLite's shell as a command that runs a script: main SCRIPT [NAME=VALUE...]. Each CSV file is a table then, and `:NAME` is
  * the value. What the script selects comes out as CSV.
  */
+#include <math.h>
+#include <search.h>
 #include <stdbool.h>
 #include <sqlite3.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 
-/* Names of the scripts that run, each called by the one before it. `build.sh` makes the shell use both. */
+/* Names of the scripts that run, each called by the one before it. `hooks.patch` makes the shell use these. */
 static const char *scripts[32];
+static void check_unset(sqlite3_stmt *statement, const char *name);
+static void explain_error(const char *message);
 
 /* SQLite knows the place of some errors, else the line where the statement begins. */
 static int line_of_error(sqlite3 *db, const char *statement, int line)
@@ -34,124 +38,18 @@ static _Noreturn void fail(const char *file, int line, const char *problem)
     exit(1);
 }
 
-/* Whether a text is a number that SQLite keeps as it is: codes with leading zeros and very long ones aren't. */
-static bool is_number(const char *text)
+static _Noreturn void stop(const char *format, ...)
 {
-    if (*text == '-') text++;
-    size_t whole = strspn(text, "0123456789");
-    if (whole == 0 || whole > 18 || (text[0] == '0' && whole > 1)) return false;
-    text += whole;
-    if (*text == '.') {
-        size_t fraction = strspn(++text, "0123456789");
-        if (fraction == 0) return false;
-        text += fraction;
-    }
-    if (*text == 'e' || *text == 'E') {
-        text++;
-        if (*text == '-' || *text == '+') text++;
-        size_t exponent = strspn(text, "0123456789");
-        if (exponent == 0) return false;
-        text += exponent;
-    }
-    return *text == 0;
+    va_list values;
+    va_start(values, format);
+    vfprintf(stderr, format, values);
+    fprintf(stderr, "\n");
+    exit(1);
 }
 
-/* Where semicolons or tabs part the fields, numbers have a decimal comma. */
-static void set_point(char *text, int separator)
-{
-    char *comma = separator == ',' ? NULL : strchr(text, ',');
-    if (comma != NULL) *comma = '.';
-}
-
-/* Reads the rows below the first line into a table. Without a statement, it finds out which columns are numbers. */
-static void read_rows(ImportCtx *file, int columns, bool *isText, sqlite3_stmt *insert)
-{
-    static char nothing[1];
-    int column = 0, line = file->nLine;
-    for (;;) {
-        char *text = csv_read_one_field(file);
-        if (text == NULL && column == 0) return;
-        if (text == NULL) text = nothing;
-        bool isLast = file->cTerm != file->cColSep;
-        bool isEmptyLine = isLast && column == 0 && *text == 0;
-        if (!isEmptyLine) {
-            if (column == columns) fail(file->zFile, line, "This row has more fields than the first line has names.");
-            if (!isText[column]) set_point(text, file->cColSep);
-            if (insert == NULL) isText[column] |= *text != 0 && !is_number(text);
-            else if (*text == 0) sqlite3_bind_null(insert, column + 1);
-            else sqlite3_bind_text(insert, column + 1, text, -1, SQLITE_TRANSIENT);
-            column++;
-        }
-        if (!isLast) continue;
-        if (!isEmptyLine && column < columns) fail(file->zFile, line, "This row has fewer fields than the first line has names.");
-        if (!isEmptyLine && insert != NULL) {
-            if (sqlite3_step(insert) != SQLITE_DONE) fail(file->zFile, line, sqlite3_errmsg(sqlite3_db_handle(insert)));
-            sqlite3_reset(insert);
-        }
-        column = 0;
-        line = file->nLine;
-    }
-}
-
-/* Spreadsheets write semicolons or tabs in many countries. */
-static int find_separator(FILE *file)
-{
-    int counts[256] = {0};
-    for (int c; (c = fgetc(file)) != EOF && c != '\n';) counts[c]++;
-    rewind(file);
-    int best = counts[';'] > counts[','] ? ';' : ',';
-    return counts['\t'] > counts[best] ? '\t' : best;
-}
-
-/* Makes a table of a CSV file. A field that is empty is NULL. */
-static void load_table(sqlite3 *db, const char *name)
-{
-    ImportCtx file = {.zFile = name, .in = fopen(name, "rb"), .xCloser = fclose, .nLine = 1, .cRowSep = '\n'};
-    if (file.in == NULL) fail(name, 1, "This file can't be read.");
-    file.cColSep = find_separator(file.in);
-    char **names = NULL;
-    int columns = 0;
-    do {
-        const char *text = csv_read_one_field(&file);
-        names = realloc(names, (size_t)(columns + 1) * sizeof *names);
-        names[columns++] = strdup(text == NULL ? "" : text);
-    } while (file.cTerm == file.cColSep);
-    long rows = ftell(file.in);
-    bool *isText = calloc((size_t)columns, sizeof *isText);
-    read_rows(&file, columns, isText, NULL);
-
-    int length = (int)(strrchr(name, '.') - name);
-    sqlite3_str *create = sqlite3_str_new(db), *insert = sqlite3_str_new(db);
-    sqlite3_str_appendf(create, "CREATE TABLE \"%.*w\"", length, name);
-    sqlite3_str_appendf(insert, "INSERT INTO \"%.*w\" VALUES", length, name);
-    for (int column = 0; column < columns; column++) {
-        const char *type = isText[column] ? "TEXT" : "NUMERIC";
-        sqlite3_str_appendf(create, "%c\"%w\" %s", column == 0 ? '(' : ',', names[column], type);
-        sqlite3_str_appendf(insert, "%c?", column == 0 ? '(' : ',');
-    }
-    sqlite3_str_appendchar(create, 1, ')');
-    sqlite3_str_appendchar(insert, 1, ')');
-    sqlite3_stmt *statement;
-    if (sqlite3_exec(db, sqlite3_str_finish(create), NULL, NULL, NULL) != SQLITE_OK
-        || sqlite3_prepare_v2(db, sqlite3_str_finish(insert), -1, &statement, NULL) != SQLITE_OK)
-        fail(name, 1, sqlite3_errmsg(db));
-    fseek(file.in, rows, SEEK_SET);
-    file.nLine = 2;
-    read_rows(&file, columns, isText, statement);
-    sqlite3_finalize(statement);
-    import_cleanup(&file);
-}
-
-static void load_folder(sqlite3 *db, const char *path)
-{
-    DIR *folder = opendir(*path == 0 ? "/" : path);
-    for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
-        char *name = sqlite3_mprintf("%s%s%s", path, *path == 0 ? "" : "/", entry->d_name);
-        if (entry->d_name[0] == '.') continue;
-        if (entry->d_type == DT_DIR) load_folder(db, name);
-        else if (sqlite3_strlike("%.csv", name, 0) == 0 || sqlite3_strlike("%.tsv", name, 0) == 0) load_table(db, name);
-    }
-}
+#include "numbers.c"
+#include "odd-cells.c"
+#include "tables.c"
 
 /* Makes values of the arguments. */
 static void set_parameters(sqlite3 *db)
@@ -161,15 +59,43 @@ static void set_parameters(sqlite3 *db)
     bind_table_init(&shell);
     for (char **argument = arguments; *argument != NULL; argument++) {
         char *value = strchr(*argument, '=');
-        if (value == NULL) {
-            fprintf(stderr, "The argument \"%s\" has no name. Write NAME=VALUE, and :NAME in the script.\n", *argument);
-            exit(1);
-        }
+        if (value == NULL) stop("The argument \"%s\" has no name. Write NAME=VALUE, and :NAME in the script.", *argument);
         *value++ = 0;
-        const char *format = is_number(value) ? "REPLACE INTO temp.sqlite_parameters VALUES(':%q', %s)"
-                                              : "REPLACE INTO temp.sqlite_parameters VALUES(':%q', %Q)";
-        sqlite3_exec(db, sqlite3_mprintf(format, *argument, value), NULL, NULL, NULL);
+
+        Number number;
+        bool isNumber = read_number(value, '.', &number) && !number.isCode && !number.isLong && !number.isGrouped;
+        if (!is_numeral(value) && is_amount(value)) add_odd_cell((OddCell){.text = value, .column = *argument, .oddity = AMOUNT});
+        const char *format = isNumber ? "REPLACE INTO temp.sqlite_parameters VALUES('%c%q', %s)"
+                                      : "REPLACE INTO temp.sqlite_parameters VALUES('%c%q', %Q)";
+        for (const char *sign = ":@$"; *sign != 0; sign++)
+            sqlite3_exec(db, sqlite3_mprintf(format, *sign, *argument, value), NULL, NULL, NULL);
     }
+}
+
+/* Whether a statement says what to do without a parameter: by testing it for NULL, or with a default at each use. */
+static bool is_optional(const char *statement, const char *name)
+{
+    bool hasDefaults = true;
+    for (const char *use = statement; (use = strstr(use, name)) != NULL; use++) {
+        const char *before = use, *after = use + strlen(name);
+        if (isalnum(*after) || *after == '_') continue;
+        while (isspace(*after)) after++;
+        if (sqlite3_strnicmp(after, "is null", 7) == 0 || sqlite3_strnicmp(after, "is not null", 11) == 0) return true;
+
+        while (before > statement && (isspace(before[-1]) || before[-1] == '(')) before--;
+        bool isInCoalesce = before - statement >= 8 && sqlite3_strnicmp(before - 8, "coalesce", 8) == 0;
+        bool isInIfNull = before - statement >= 6 && sqlite3_strnicmp(before - 6, "ifnull", 6) == 0;
+        hasDefaults &= *after == ',' && (isInCoalesce || isInIfNull);
+    }
+    return hasDefaults;
+}
+
+/* SQLite would take it for NULL, which no row is above or below. */
+static void check_unset(sqlite3_stmt *statement, const char *name)
+{
+    if (*name == '?') stop("The parameter %s has no name. Write :NAME, and pass the argument NAME=VALUE.", name);
+    if (!is_optional(sqlite3_sql(statement), name))
+        stop("%s has no value. Pass the argument %s=VALUE, or give it a default: coalesce(%s, 0)", name, name + 1, name);
 }
 
 /* Scripts that import files by themselves find none of the tables that they are about to make. */
@@ -187,10 +113,12 @@ static bool imports(const char *script)
 static int prepare(sqlite3 *db, char **error, const struct sqlite3_api_routines *functions)
 {
     static bool isPrepared;
+    sqlite3_create_collation(db, "number", SQLITE_UTF8, NULL, compare_as_numbers);
     if (isPrepared) return SQLITE_OK;
     isPrepared = true;
     sqlite3_exec(db, "BEGIN", NULL, NULL, NULL);
-    if (!imports(arguments[-1])) load_folder(db, "");
+    is_importing = imports(arguments[-1]);
+    if (!is_importing) load_tables(db);
     sqlite3_exec(db, "COMMIT", NULL, NULL, NULL);
     set_parameters(db);
     return SQLITE_OK;
@@ -214,6 +142,6 @@ int main(int count, char **values)
     char *command;
     arguments = values + 2;
     setenv("HOME", "/", 0);
-    if (count < 2 || asprintf(&command, ".read %s", values[1]) < 0) return 1;
+    if (count < 2 || asprintf(&command, ".read \"%s\"", values[1]) < 0) return 1;
     return run_shell(7, (char *[]){"sqlite3", "-batch", "-bail", "-header", "-csv", ":memory:", command, NULL});
 }

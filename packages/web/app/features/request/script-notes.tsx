@@ -1,6 +1,6 @@
 import { programHashOf } from "@quorate/core/internal";
 import { findSettingWarnings, programOfHash } from "@quorate/programs/internal";
-import { describeVersions, explainScriptError, findScriptWarnings } from "@quorate/runtimes/internal";
+import { describeVersions, explainScriptError } from "@quorate/runtimes/internal";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
@@ -8,7 +8,7 @@ import { tryPython } from "./choose-python.ts";
 import type { Parts } from "./draft.ts";
 import styles from "./request.module.css";
 
-/** A script's versions, and how it may behave differently than on its author's computer. */
+/** A script's versions, and what to know about its settings or its failure. */
 export default function ScriptNotes({
   parts,
   run,
@@ -18,10 +18,7 @@ export default function ScriptNotes({
 }): ReactNode {
   const pkg = useMemo(() => tryPython(parts), [parts]);
   const versions = useMemo(() => pkg && describeVersions(pkg), [pkg]);
-  const warnings = useMemo(
-    () => (pkg ? [findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat() : []),
-    [pkg, run],
-  );
+  const warnings = useMemo(() => (pkg ? [findReadyWarnings(pkg), findRunWarnings(pkg, run)].flat() : []), [pkg, run]);
 
   return (
     <>
