@@ -105,6 +105,29 @@ test("a batch gets the memory that its tasks need, and the same command doesn't 
   }
 });
 
+test("no command saves a paid job's output over its input, and the result stays available", async (t) => {
+  const { user, folder } = await startCliMarket(t);
+  const [program, input] = [join(folder, "write.js"), join(folder, "results.csv")];
+  writeFileSync(program, 'quorate.files.write("results.csv", "new")');
+  writeFileSync(input, "side\n1\n");
+  const refusal = { code: "FILE_EXISTS", exit: 2 };
+  const flags = ["--out", folder, ...JOB_FLAGS, "--no-preview", "--yes"];
+
+  await fails(["job", "map", program, "--each", input, ...flags], refusal, user);
+  const series = ["--every", "month", "--budget", "20", "--publish", folder, ...JOB_FLAGS, "--yes"];
+  writeFileSync(join(folder, "index.html"), "");
+  await fails(["job", "repeat", program, "--data", join(folder, "index.html"), ...series], refusal, user);
+  assert.equal(await countJobs(user), 0);
+
+  await fails(["job", "run", program, "--data", input, "--overwrite", ...flags], refusal, user);
+  const [{ jobId }] = (await ok(["job", "list"], user)).jobs as [{ jobId: string }];
+  await fails(["job", "result", jobId, "--out", folder, "--overwrite"], refusal, user);
+  await fails(["job", "certify", jobId, "--out", program], refusal, user);
+  await ok(["job", "result", jobId, "--out", join(folder, "other")], user);
+  assert.equal(readFileSync(join(folder, "other/results.csv"), "utf8"), "new");
+  assert.equal(readFileSync(input, "utf8"), "side\n1\n");
+});
+
 test("job map drops results that a later check refutes, also while their second panel can't be paid for", async (t) => {
   const files = new Map([["main.js", utf8('export default () => "LIE"')]]);
   const { user, folder } = await startCliMarket(t, {
