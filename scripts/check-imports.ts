@@ -32,7 +32,8 @@ const SDK_LAYERS = [
   ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
   ["requester", "page", "rewards"],
   ["jobs", "links", "mock"],
-  ["load", "orders"],
+  ["orders"],
+  ["load"],
   ["connect"],
 ];
 /** Packages that also run in browsers: their main entry must not load a Node module. */
@@ -67,7 +68,7 @@ function listEntryPoints(at: string, name: string): string[] {
   return entries.map(({ file }) => `^${posix.join("packages", name, file)}$`);
 }
 
-/** The script loader and the entry points that are in no folder stand outside the SDK's layers. Other files don't. */
+/** The entry points that are in no folder stand outside the SDK's layers. Other files don't. */
 function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
   const sdk = "^packages/sdk/src/";
   const inFolders = (folders: readonly string[]): string => `${sdk}(${folders.join("|")})/`;
@@ -81,12 +82,12 @@ function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
         { path: inFolders([unit]), pathNot: TESTS },
         {
           path: sdk,
-          pathNot: [inFolders([unit, "legacy/loader", ...SDK_LAYERS.slice(0, at).flat()]), toPublicEntry(unit)],
+          pathNot: [inFolders([unit, ...SDK_LAYERS.slice(0, at).flat()]), toPublicEntry(unit)],
         },
       ),
     ),
   );
-  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(["legacy/loader", ...SDK_LAYERS.flat()])] };
+  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(SDK_LAYERS.flat())] };
   return [...downward, rule("the file is in no layer of the SDK", outside, {})];
 }
 

@@ -115,7 +115,6 @@ export {
 export { type ProgramResult, readProgramResult } from "./packaging/program-result.ts";
 export { completePackage, readSharedFile, shareFile } from "./packaging/shared-file.ts";
 export { isSpacedFileName } from "./packaging/spaced-names.ts";
-export { findSpacedNamesInUse } from "./packaging/spaced-names-in-use.ts";
 export { readTaskResults, type TaskResult } from "./packaging/task-results.ts";
 export { isAmount, MAX_AMOUNT, shareOf } from "./parsing/amounts.ts";
 export { canonicalJson, readJson } from "./parsing/canonical-json.ts";

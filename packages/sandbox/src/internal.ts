@@ -2,6 +2,5 @@
 
 export * from "./index.ts";
 export { dependsOnFuelLimit, engines, newestEngine } from "./internal/engines.ts";
-export { hasModule } from "./internal/quickjs/builtin-modules.ts";
 export type { Usage } from "./result.ts";
 export { supports } from "./supports.ts";

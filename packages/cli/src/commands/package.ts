@@ -8,7 +8,7 @@ import { action } from "../framework/action.ts";
 import { showPrices } from "../job/request/terms.ts";
 import { previewJob } from "../job/result/preview-job.ts";
 import { loadPackage } from "../package/load-package.ts";
-import { checkStartup, createNamePreview } from "../package/preview.ts";
+import { checkStartup } from "../package/preview.ts";
 import { examples, findProject, PROJECT_FILE, type Project, resolveInside } from "../package/project.ts";
 
 /** `quorate package`: creates, builds and tests projects, which hold a program, its data and its limits. */
@@ -99,7 +99,7 @@ export function packageCommand(command: Command): void {
       action(async (context, path: string = ".") => {
         const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
         if (isFolder && findProject(path) === undefined) throw noProject(path);
-        const pkg = await loadPackage(path, {}, context.home, true, { preview: createNamePreview(context) });
+        const pkg = await loadPackage(path, {}, context.home, true);
         await checkStartup(pkg, context.signal);
         const { engine, limits } = pkg.manifest;
         const files = ownFiles(pkg).map((name) => {
@@ -124,7 +124,7 @@ export function packageCommand(command: Command): void {
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, path: string = ".", { token }: { readonly token?: string }) => {
-        const pkg = await loadPackage(path, {}, context.home, true, { preview: createNamePreview(context) });
+        const pkg = await loadPackage(path, {}, context.home, true);
         await showPrices(context, pkg, await chooseToken(context, token));
       }),
     );

@@ -1,11 +1,11 @@
 import { type Block, FatalError, isQuorateError, ownFiles, shareFile, utf8 } from "@quorate/core/internal";
+import { checkProjectRun } from "@quorate/sdk/internal/node";
 import {
   fetchOrderProgram,
   MAX_ORDER_RESULT_BYTES,
   type OrderProgram,
   publishOrderProgram,
   toOrderProgram,
-  withAbiHelpers,
   withOrderInput,
 } from "@quorate/sdk/internal/orders";
 import { bytesToHex, stringify } from "viem";
@@ -50,7 +50,9 @@ export async function publishProgram(
   const jobOrders = requireJobOrders(context);
   const { program, blocks } = await loadOrderProgram(context, path, options);
   // It may fail on this input, which is valid JSON so that a SyntaxError can only be the program's own.
-  await checkStartup(withOrderInput(program, utf8("0")), signal);
+  const pkg = withOrderInput(program, utf8("0"));
+  const result = await checkStartup(pkg, signal);
+  if (result !== undefined) checkProjectRun({ pkg, result });
   for (const { cid, bytes } of blocks) {
     const { accepted, failed } = await getRelayClient(context).putBlock(cid, bytes, { signal });
     if (accepted.length === 0) throw failed[0]?.error;
@@ -85,12 +87,12 @@ async function loadOrderProgram(
 ): Promise<{ readonly program: OrderProgram; readonly blocks: readonly Block[] }> {
   const { runtime, data, arg, env, wallTime, memory, fuel, output = String(MAX_ORDER_RESULT_BYTES) } = options;
   const chosen = omitUndefined({ runtime, data, arg, env, wallTime, memory, fuel, output });
-  // Each order brings its own input, so no preview shows what the program opens.
-  const pkg = await loadPackage(path, chosen, context.home, false, { preview: false });
+  const pkg = await loadPackage(path, chosen, context.home);
+  if (pkg.sends !== undefined) context.output.step(pkg.sends);
   for (const text of getPackageWarnings(pkg)) context.output.warn(text);
   reportVersions({ pkg }, context.output);
 
-  const { manifest, files } = withAbiHelpers(pkg);
+  const { manifest, files } = pkg;
   const large = (options.shared ?? []).map((name) => {
     const bytes = files.get(name);
     if (bytes !== undefined) return { name, ...shareFile(bytes) };

@@ -8,7 +8,6 @@ import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { completeMapping, describeFilter } from "./complete-mapping.ts";
 import { type LoadedPackage, type LoadHooks, loadPackage, type ProgramOptions } from "./load-package.ts";
-import { createNamePreview } from "./preview.ts";
 import { findDefaultMapping, findOtherReading, getMappingPath, saveLineAnswers } from "./saved-readings.ts";
 
 const MEANINGS = new Map([
@@ -67,7 +66,7 @@ export async function loadAndConfirm(
     });
 
   if (context.passphraseFile !== undefined) addSecretFile(context.passphraseFile);
-  const preview = options.preview !== false && createNamePreview(context);
+  const preview = options.preview !== false;
   const pkg = await loadPackage(program, options, home, mayRehearse, {
     ...(ask && { ask, confirmMapping: options.isAnnounced ? undefined : confirmMapping }),
     preview,

@@ -1,4 +1,4 @@
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs/internal";
 import type { FetchedOrigin } from "@quorate/sdk";
@@ -11,7 +11,6 @@ import { parseTableOptions, parseWhere, type TableOptions } from "../input/table
 import type { OriginOptions } from "../job/request/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
 import { adviseForLink } from "./link-columns.ts";
-import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings, PROJECT_FILE } from "./project.ts";
 
@@ -44,9 +43,6 @@ export type ProgramOptions = PackageOptions &
 
 export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
 
-/** Where a program came from, if its path doesn't say. */
-type LocalOrigin = { readonly local?: { readonly entry?: string; readonly folder?: string } };
-
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
  *
@@ -66,12 +62,12 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
 }
 
 /**
- * Builds a package from the program argument. TypeScript, and JavaScript with npm imports, is bundled first.
+ * Builds a package from the program argument.
  *
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
  * @param hooks - Without prompts, an ambiguous table is an error, and a guessed mapping a warning.
- * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, and those of `loadProgram`
+ * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
  */
 export async function loadPackage(
   program: string,
@@ -80,26 +76,13 @@ export async function loadPackage(
   mayRehearse: boolean = false,
   hooks?: LoadHooks,
 ): Promise<LoadedPackage> {
-  if (options.project) return await loadFile(program, options, home, mayRehearse, hooks);
-
   const project = findProject(program);
-  if (project !== undefined) {
-    const found = getProjectOptions(program, project, options);
-    // A project's own build decides what its program is.
-    const pkg = await loadFile(found.program, found.options, home, mayRehearse, {
-      ...hooks,
-      local: { folder: program },
-    });
-    const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
-    const paths = [join(program, PROJECT_FILE), ...pkg.paths];
-    return notes.length === 0 ? { ...pkg, paths } : { ...pkg, paths, notes };
-  }
-  if (!needsBundling(program, options)) return await loadFile(program, options, home, mayRehearse, hooks);
+  if (project === undefined) return await loadFile(program, options, home, mayRehearse, hooks);
 
-  const { createBundle } = await import("./build-program.ts");
-  const name = basename(program).replace(/\.\w+$/, ".js");
-  const files = { ...options.files, [name]: await createBundle(program) };
-  return await loadFile(name, { ...options, files }, home, mayRehearse, { ...hooks, local: { entry: program } });
+  const found = getProjectOptions(program, project, options);
+  const pkg = await loadFile(found.program, found.options, home, mayRehearse, { ...hooks, folder: program });
+  const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
+  return { ...pkg, notes, paths: [join(program, PROJECT_FILE), ...pkg.paths] };
 }
 
 async function loadFile(
@@ -107,7 +90,7 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  hooks: LoadHooks & LocalOrigin = {},
+  hooks: LoadHooks & { readonly folder?: string } = {},
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);

@@ -37,14 +37,6 @@ const STARTUP_CHECK_FUEL = 1_000_000_000;
 /** After this long, a preview says why it hasn't stopped. */
 const LONG_RUN_MS = 20_000;
 
-/** The runner with which the loader sees how a program spells file names. */
-export function createNamePreview({ signal, output }: PreviewContext): (pkg: Package) => Promise<RunResult> {
-  return (pkg) => {
-    output.progress("running it here, to see which file names it opens");
-    return preview(pkg, signal);
-  };
-}
-
 /** Runs a package in an isolated process, and downloads the providers' Node if it's missing. */
 export function runWithPinnedNode(
   pkg: Package,
@@ -101,6 +93,7 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
  */
 export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
   const fitted = await checkRun({ pkg, result: await preview(pkg, context.signal) }, context.signal);
+  if (fitted.warning !== undefined) context.output.warn(fitted.warning);
   return await requireGood(fitted, {}, context);
 }
 

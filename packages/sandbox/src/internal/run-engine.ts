@@ -2,8 +2,9 @@ import type { Engine } from "@quorate/core/internal";
 import type { Observation } from "../result.ts";
 import { type EngineInput, type EngineResult, NO_USAGE } from "./engine.ts";
 import { isKnownEngine } from "./engines.ts";
+import { hasLauncher } from "./launcher-files.ts";
 import { runTasks } from "./run-tasks.ts";
-import { LAUNCHER_FILES, Trace } from "./trace.ts";
+import { Trace } from "./trace.ts";
 
 type Run = (input: EngineInput) => Promise<EngineResult>;
 
@@ -38,8 +39,8 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
 
   const run = await loadEngine(engine.name);
   const opened = new Set<string>();
-  const isProject = Object.values(LAUNCHER_FILES).some((name) => input.files.has(name));
-  const trace = input.traces && isProject ? new Trace() : undefined;
+  // Without a launcher, JavaScript looks its files up where the host doesn't see it.
+  const trace = input.traces && (engine.name === "wasi-p1" || hasLauncher(input.files)) ? new Trace() : undefined;
   const observed = new Set<Observation>();
   const watched: EngineInput = {
     ...input,

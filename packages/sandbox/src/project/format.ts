@@ -1,6 +1,7 @@
 // A project's program is a fixed launcher, and a call of it with all of the project's code as JSON. To providers and to
 // earlier checkers, that's an ordinary script.
 import { type Package, utf8 } from "@quorate/core/internal";
+import { ONE_FILE_LAUNCHERS } from "../internal/launcher-files.ts";
 import { LAUNCHER_FILES } from "../internal/trace.ts";
 import type { Content, Project } from "./types.ts";
 
@@ -9,8 +10,8 @@ const CALLS = {
   python: { start: "\nlaunch(r'''", end: "''')\n" },
 } as const;
 
-/** The text before the call, and the project that it's called with. */
-type ReadProject = { readonly launcher: string; readonly project: Project };
+/** The text before the call, and the project that it's called with. A one-file script has no such text. */
+type ReadProject = { readonly launcher?: string; readonly project: Project };
 
 const read = new WeakMap<Uint8Array, ReadProject | undefined>();
 
@@ -22,12 +23,13 @@ export function writeProgram(launcher: string, project: Project): Uint8Array {
   return utf8(launcher + start + json + end);
 }
 
-/** Undefined if a package's program isn't in that form. It doesn't check that the launcher is a released one. */
-export function readProject({ manifest, files }: Package): ReadProject | undefined {
+/** Undefined if no launcher starts a package's program. It doesn't check that the launcher is a released one. */
+export function readProject(pkg: Package): ReadProject | undefined {
+  const { manifest, files } = pkg;
   const language = manifest.engine.name === "quickjs" ? "javascript" : "python";
   const name = LAUNCHER_FILES[language];
   const bytes = [manifest.program, ...manifest.args.slice(0, 2)].includes(name) ? files.get(name) : undefined;
-  if (bytes === undefined) return undefined;
+  if (bytes === undefined) return readOneFile(pkg, language);
 
   if (!read.has(bytes)) read.set(bytes, parseProgram(new TextDecoder().decode(bytes), language));
   return read.get(bytes);
@@ -45,7 +47,19 @@ export function toText(content: Content | undefined): string {
   }
 }
 
-function parseProgram(text: string, language: Project["language"]): ReadProject | undefined {
+function readOneFile({ manifest, files }: Package, language: Project["language"]): ReadProject | undefined {
+  const command = [manifest.program, ...manifest.args];
+  const at = command.slice(0, 3).indexOf(ONE_FILE_LAUNCHERS[language]);
+  const script = at === -1 ? "" : (command[at + 1] ?? "");
+  if (!files.has(script)) return undefined;
+
+  const entry = `/project/${script}`;
+  const file = { path: entry, source: new TextDecoder().decode(files.get(script)) };
+  return { project: { language, entry, cwd: "/project", folders: [], searchPath: [], files: [file] } as Project };
+}
+
+/** Undefined for a text that {@link writeProgram} didn't write. */
+export function parseProgram(text: string, language: Project["language"]): ReadProject | undefined {
   const { start, end } = CALLS[language];
   const at = text.indexOf(start);
   const json = text.slice(at + start.length, -end.length);

@@ -2,6 +2,7 @@ import { isSafeFileName, type Manifest, type Package, withDataNote } from "@quor
 import { type Program, programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import { listOwnVariables } from "../origins/variables.ts";
+import { formatEngine } from "../rules/engines.ts";
 import { isDataFile } from "./data-files.ts";
 import { type KnownInterpreter, knownInterpreters } from "./interpreters.ts";
 
@@ -86,7 +87,8 @@ export function identifyProgram(pkg: Package, { isPartial = false }: IdentifyPro
   if (source === undefined) return { kind: "hidden" };
   const found = { file, sha256: sha256(source).slice(2), args };
 
-  const ready = programOfHash(found.sha256);
+  // With a launcher, a copy of a ready program is a script like any other.
+  const ready = interpreter?.engine === undefined ? programOfHash(found.sha256) : undefined;
   if (ready !== undefined) {
     const reason = findAlteration(withDataNote(pkg, undefined), ready);
     if (reason !== undefined) return { kind: "unidentified", reason };
@@ -111,12 +113,12 @@ function isShared({ shared = {} }: Manifest, name: string, cid: string | undefin
 }
 
 /** A safe file name can't start with a dash, so the interpreter can't take it for an option. */
-function startsScript(manifest: Manifest, { program, args, files, builtIn }: KnownInterpreter): boolean {
+function startsScript(manifest: Manifest, { program, args, files, builtIn, engine }: KnownInterpreter): boolean {
   const script = manifest.args[args.length] ?? "";
   const [folder] = script.split("/");
   const opensOtherFile = folder === builtIn || (folder === "data" && DATA_IS_ROOT.includes(manifest.engine.version));
   return (
-    manifest.engine.name === "wasi-p1" &&
+    (engine === undefined ? manifest.engine.name === "wasi-p1" : engine === formatEngine(manifest.engine)) &&
     manifest.program === program &&
     Object.entries(files).every(([name, cid]) => isShared(manifest, name, cid)) &&
     args.every((arg, index) => manifest.args[index] === arg) &&

@@ -7,6 +7,8 @@ export type KnownInterpreter = {
   readonly args: readonly string[];
   /** CIDs by file name. */
   readonly files: Readonly<Record<string, string>>;
+  /** The only engine that it's known on, for one with a launcher. Default: any version of `wasi-p1`. */
+  readonly engine?: string;
   /** A built-in folder, which hides a package's folder of the same name. */
   readonly builtIn?: string;
 };
@@ -32,6 +34,10 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   },
 ];
 
+/** Each launcher of one-file scripts that was ever released. project-code.test.ts finds the current ones here. */
+const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreibcln7oq4vytevavvvotxsbih3m372t3bovqqyaigapyjoeo5hk3i"];
+const PYTHON_LAUNCHERS: readonly string[] = ["bafkreidct6sd3ybxy7vwxezl6bdojccrvpavbdr5aodgjrhwhd53xlcmjm"];
+
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({
   title,
   program,
@@ -47,6 +53,26 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
     files: { [program]: cid, ...start },
   }));
 
+const launched = (known: KnownInterpreter): readonly KnownInterpreter[] =>
+  PYTHON_LAUNCHERS.map((cid) => ({
+    ...known,
+    args: [...known.args, "quorate-script.py"],
+    files: { ...known.files, "quorate-script.py": cid },
+    engine: "wasi-p1@1.5.0",
+  }));
+
+const PYTHONS: readonly KnownInterpreter[] = [
+  ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
+  ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
+  plain("Python 3.13.5", "python-3.13.5.wasm", PYTHON_3_13),
+  plain("Python 3.13.5 with numpy and pandas", "python-pandas-3.1.2.wasm", PANDAS_3_13),
+];
+
+/** Whether a shared file is a launcher, which every checker has. */
+export function isLauncher(cid: string): boolean {
+  return JAVASCRIPT_LAUNCHERS.includes(cid) || PYTHON_LAUNCHERS.includes(cid);
+}
+
 /**
  * Every interpreter that a job can have. Certificates name them, so entries are never removed. The list is duplicated
  * here because `@quorate/runtimes` has 35 MB that a checker doesn't need. test/integration/sdk/interpreters.test.ts
@@ -60,8 +86,11 @@ export const knownInterpreters: readonly KnownInterpreter[] = [
   },
   plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
   plain("SQLite 3.40.1", "sqlite-3.40.1-2.wasm", "bafybeicz63ruscl32rtpl5xwhfatwaf77pogpfbopuukcq7o2cursrsjda"),
-  ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
-  ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
-  plain("Python 3.13.5", "python-3.13.5.wasm", PYTHON_3_13),
-  plain("Python 3.13.5 with numpy and pandas", "python-pandas-3.1.2.wasm", PANDAS_3_13),
+  // Python alone would also fit such a job, with the launcher as its script.
+  ...PYTHONS.flatMap(launched),
+  ...PYTHONS,
+  ...JAVASCRIPT_LAUNCHERS.map((cid) => ({
+    ...plain("JavaScript", "quorate-script.js", cid),
+    engine: "quickjs@0.32.0+10",
+  })),
 ];

@@ -12,7 +12,7 @@ import {
 import { programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import type { CertificateShows, ShownPackage } from "./certificate.ts";
-import { knownInterpreters } from "./interpreters.ts";
+import { isLauncher, knownInterpreters } from "./interpreters.ts";
 
 /** In bytes. Larger shared files are interpreters, which a certificate leaves out. */
 const MAX_SHOWN_SHARED = 1_048_576;
@@ -21,7 +21,8 @@ const MAX_SHOWN_SHARED = 1_048_576;
 export function listShownShared({ program, shared = {} }: Manifest): readonly (readonly [string, SharedFile])[] {
   const isLarge = (shared[program]?.bytes ?? 0) > MAX_SHOWN_SHARED;
   const isInterpreter = (name: string, { cid }: SharedFile): boolean =>
-    isLarge && knownInterpreters.some(({ files }) => files[program] === shared[program]?.cid && files[name] === cid);
+    isLauncher(cid) ||
+    (isLarge && knownInterpreters.some(({ files }) => files[program] === shared[program]?.cid && files[name] === cid));
   return Object.entries(shared).filter(([name, file]) => file.bytes <= MAX_SHOWN_SHARED && !isInterpreter(name, file));
 }
 

@@ -5,7 +5,6 @@ import type { JobClient } from "../jobs/client.ts";
 import { hashJson } from "../jobs/engine/identity.ts";
 import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
-import { runLocally } from "../jobs/local-run.ts";
 import { hashSource } from "../load/hash-source.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { LoadedProgram, LoadOptions } from "../load/types.ts";
@@ -36,7 +35,7 @@ export async function loadWork(
   const options: LoadOptions = {
     rehearse,
     origins: fetched?.origins,
-    preview: request.localRun !== false && ((trial) => runLocally(client, trial, signal)),
+    preview: request.localRun !== false,
     tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),
   };
   const pkg = await loadProgram(request, options);

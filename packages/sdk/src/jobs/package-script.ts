@@ -1,5 +1,5 @@
 import { FatalError, utf8 } from "@quorate/core/internal";
-import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
+import { PROJECT_ENGINES, withLauncher } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";
@@ -26,10 +26,10 @@ export function packageScript({
   const data = encodeFiles(files);
   if (data.has(PROGRAM))
     throw new FatalError("USAGE_FILE", `${PROGRAM} is the script's name. Give the file another one.`);
-  return withRequiredEngine({
+  return withLauncher("javascript", {
     manifest: {
       version: 1,
-      engine: newestEngine("quickjs"),
+      engine: PROJECT_ENGINES.javascript,
       program: PROGRAM,
       args,
       env: {},

@@ -4,13 +4,16 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
+import type { CollectedProject } from "./project/collect-project.ts";
+import { toRelative } from "./project/disk.ts";
+import { findLanguage } from "./project/language.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadOptions, ProgramSource } from "./types.ts";
 
 /**
- * Hashes a program and its inputs as they were given, with the bytes of every file that they name. Nothing is parsed,
+ * Hashes a program and its inputs as they were given, with the bytes of every file that they name or import. Nothing is
  * renamed or filled in, and a ready program counts by its name.
  *
  * @returns Undefined if the files can't be read, which `loadProgram` then explains.
@@ -19,9 +22,18 @@ export async function hashSource(
   source: ProgramSource,
   options: Pick<LoadOptions, "findProgram"> = {},
 ): Promise<string | undefined> {
-  if (source.project) return await hashProject(source);
+  const named = await hashNamed(source, options);
+  return await hashCollected(source, named, await collectOnDisk(source));
+}
 
+/** Hashes the files that a call names, before they're loaded. Undefined if they can't be read. */
+export async function hashNamed(
+  source: ProgramSource,
+  options: Pick<LoadOptions, "findProgram">,
+): Promise<string | undefined> {
   const { program, localFiles = true } = source;
+  if (source.project && localFiles) return undefined;
+
   const ready = await (options.findProgram ?? findProgram)(program);
   const onDisk = localFiles ? hashLocalFiles(source, ready) : [];
 
@@ -29,12 +41,24 @@ export async function hashSource(
   return onDisk && hashWithFiles(source, onDisk, findProgram(program) === undefined ? ready?.sha256 : undefined);
 }
 
+/** Makes a source's hash of that. If the call says `project`, or doesn't name all code, every file that was read counts. */
+export async function hashCollected(
+  source: ProgramSource,
+  named: string | undefined,
+  collected: CollectedProject | undefined,
+): Promise<string | undefined> {
+  if (collected === undefined) return named;
+
+  const { hasUnnamedCode } = await import("./project/collect-project.ts");
+  return source.project || hasUnnamedCode(collected) ? hashWithFiles(source, hashReads(collected)) : named;
+}
+
 /**
  * The same, given the files on disk.
  *
  * @param added The hash of a program that the user added.
  */
-export function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly string[])[], added?: string): string {
+function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly string[])[], added?: string): string {
   const { program, stdin, runtime, data = [], args = [], files = {} } = source;
 
   // A new member doesn't compile until it's here. It has to be undefined for a call that leaves it out.
@@ -56,15 +80,27 @@ export function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly 
   return hashJson({ ...given, added });
 }
 
-/** A project's files include all that it imports. */
-async function hashProject(source: ProgramSource): Promise<string | undefined> {
-  const { collectProject } = await import("./project/collect-project.ts");
+/** Undefined for a program that imports nothing from this computer, and for one that `loadProgram` will refuse. */
+async function collectOnDisk(source: ProgramSource): Promise<CollectedProject | undefined> {
+  if (source.localFiles === false || (findLanguage(source) === "other" && !source.project)) return undefined;
+
+  const [{ collectProject }, { readLayout }] = await Promise.all([
+    import("./project/collect-project.ts"),
+    import("./project/read-layout.ts"),
+  ]);
   try {
-    return hashWithFiles(source, collectProject(source, SOURCE_SPELLING).fileHashes);
+    return await collectProject(readLayout(source, { spelling: SOURCE_SPELLING }), SOURCE_SPELLING);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return undefined;
   }
+}
+
+/** A link or a setting can change what the same files mean, so this also covers where each import leads. */
+function hashReads({ layout: { disk, cwd }, project }: CollectedProject): readonly (readonly string[])[] {
+  const read = [...disk.reads].map(([path, content]) => [toRelative(cwd, path), hashContent(content)] as const);
+  const files = project.files.map((file) => [file.path, "links" in file ? file.links : undefined]);
+  return [["", hashContent(JSON.stringify({ ...project, files }))], ...read.sort(([a], [b]) => (a < b ? -1 : 1))];
 }
 
 function hashLocalFiles(source: ProgramSource, ready: Program | undefined): (readonly string[])[] | undefined {

@@ -1,6 +1,6 @@
 import { findProgram } from "@quorate/programs";
 import { carryIdentities } from "../jobs/to-draft.ts";
-import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles, listPaths } from "./hash-source.ts";
+import { hashCollected, hashContent, hashLoad, hashNamed, hashPackage, listPaths } from "./hash-source.ts";
 import { makeProgram } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
@@ -8,9 +8,8 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
  * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
- * endpoints that `origins` came from for the token's balances. It only runs a program to see how it spells a file name
- * with spaces. It never
- * runs a `project`: `runJob` and `runBatch` check in their local run that it gets the files it looks for.
+ * endpoints that `origins` came from for the token's balances. It never runs the program: `runJob` and `runBatch`
+ * check in their local run that it gets the files it looks for.
  *
  * Pass the program on as it is, or as a shallow copy. `runJob` and `runBatch` then find its run by its source, even
  * if an update changes the package.
@@ -19,17 +18,16 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
-  const hashBefore = source.project ? undefined : await hashSource(source, options);
+  const named = await hashNamed(source, options);
   const { prompts, answers } = recordAnswers(options);
-  const { loadOtherLists, fileHashes, ...pkg } = await makeProgram(source, { ...options, ...prompts });
+  const { loadOtherLists, collected, ...pkg } = await makeProgram(source, { ...options, ...prompts });
 
-  // A file can change at any time, and mustn't get the run of its other content. A project's are read only once.
-  const sourceHash = fileHashes === undefined ? hashBefore : hashWithFiles(source, fileHashes);
-  const isSameSource = async (): Promise<boolean> =>
-    fileHashes !== undefined || (sourceHash !== undefined && sourceHash === (await hashSource(source, options)));
+  // A file can change at any time, and mustn't get the run of its other content. Collected ones are read only once.
+  const sourceHash = await hashCollected(source, named, collected);
+  const isSameSource = sourceHash !== named || (named !== undefined && named === (await hashNamed(source, options)));
 
   const inputs = JSON.stringify([sourceHash, answers, (options.origins ?? []).map(({ origin }) => origin)]);
-  const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
+  const inputsHash = isSameSource ? hashContent(inputs) : undefined;
   const loadHash = inputsHash && (await hashLoad(inputsHash, source, options));
 
   const packageHash = hashPackage(pkg);
@@ -37,7 +35,7 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
     inputsHash,
     loadHash,
     loadOtherLists,
-    paths: fileHashes?.map(([path = ""]) => path) ?? (await listNamedPaths(source, options)),
+    paths: collected ? [...collected.layout.disk.reads.keys()] : await listNamedPaths(source, options),
     isUnmodified: (other) => hashPackage(other) === packageHash,
   });
   return pkg;

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { FatalError, isSafeFileName } from "@quorate/core/internal";
+import { FatalError, isSafeFileName, isSpacedFileName, type Manifest, parseManifest } from "@quorate/core/internal";
 import {
   argumentsOf,
   extraFiles,
@@ -8,11 +8,13 @@ import {
   type Program,
   settingsProblem,
 } from "@quorate/programs/internal";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
-import { packageFiles, renameFiles } from "../legacy/loader/index.ts";
+import { resolveLimits } from "../jobs/limits.ts";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
+import { readFiles } from "./ready-files.ts";
 import { type LoadedReady, withPreparedTables } from "./ready-tables.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import type { LoadContext, ProgramSource } from "./types.ts";
@@ -53,24 +55,35 @@ export async function loadReady(ready: Program, source: ProgramSource, context: 
   if (inMemory.includes(program))
     throw new FatalError("USAGE_FILE", `${program} is the program's name. Give the file another one.`);
 
-  const { pkg: packed, spacedNames } = await packageFiles(
+  const { stdin, files, givenNames, notes } = readFiles(
     {
       ...source,
       program,
       files: { [program]: await ready.source(), ...source.files },
       // A ready program takes its table by any name, also one that a package can't have.
       data: data.map((path) => (path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`)),
-      args: argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings)),
     },
-    context,
+    spelling,
   );
+  const manifest = parseManifest({
+    version: 1,
+    engine: newestEngine("quickjs"),
+    program,
+    args: [...argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings))],
+    env: { ...source.env },
+    ...(stdin !== undefined && { stdin }),
+    limits: resolveLimits(source.limits),
+  } satisfies Manifest);
 
   // A ready program only opens a file by name if a setting names it.
   const extras = extraFiles(ready, settings).map(({ file }) => file);
-  const named = new Map([...spacedNames].filter(([, spaced]) => extras.includes(spaced)));
+  const getName = (name: string): string => {
+    const given = givenNames.get(name) ?? name;
+    return name !== stdin && isSpacedFileName(given) && extras.includes(given) ? given : name;
+  };
 
   const pkg = await withPreparedTables(
-    renameFiles(packed, named),
+    withRequiredEngine({ manifest, files: new Map([...files].map(([name, bytes]) => [getName(name), bytes])) }),
     ready,
     { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
     context,
@@ -79,7 +92,7 @@ export async function loadReady(ready: Program, source: ProgramSource, context: 
   // Rules can be announced before there is any data.
   const hasData = pkg.files.size > 1;
   const warning = isForHolders && hasData ? await requireHolders(origins, pkg.manifest.args) : undefined;
-  const warnings = [warning ?? [], findSettingWarnings(ready, pkg.manifest.args)].flat();
+  const warnings = [notes, warning ?? [], findSettingWarnings(ready, pkg.manifest.args)].flat();
 
   const noted = warnings.length === 0 ? pkg : { ...pkg, notes: [...(pkg.notes ?? []), ...warnings] };
   return isRehearsal ? { ...noted, isRehearsal } : noted;

@@ -1,32 +1,29 @@
 import { statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
-import { loadCustom } from "../legacy/loader/index.ts";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
+import type { CollectedProject } from "./project/collect-project.ts";
 import { requireInMemory } from "./require-in-memory.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
 type Loaded = LoadedProgram & {
   readonly loadOtherLists?: (() => Promise<readonly LoadedProgram[]>) | undefined;
-  /** Of a project: each file that its package was made of. */
-  readonly fileHashes?: readonly (readonly string[])[];
+  readonly collected?: CollectedProject;
 };
 
 /** Makes the package of a source, with what its loader found out on the way. */
 export async function makeProgram(source: ProgramSource, options: LoadOptions): Promise<Loaded> {
   const { origins = [], spelling = SOURCE_SPELLING } = options;
-  // A project's parsers take longer to load than a short script takes to run.
-  const load = source.project ? (await import("./project/load-project.ts")).loadProject : loadSource;
-  const pkg = await load(addOrigins(source, origins), { ...options, spelling });
+  const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
   requireUnchanged(pkg, origins);
   return pkg;
 }
 
-async function loadSource(source: ProgramSource, options: LoadContext): Promise<LoadedProgram> {
+async function loadSource(source: ProgramSource, options: LoadContext): Promise<Loaded> {
   const { program, settings, table = {}, localFiles = true } = source;
   const { spelling } = options;
-  const found = await (options.findProgram ?? findProgram)(program);
+  const found = source.project ? undefined : await (options.findProgram ?? findProgram)(program);
   // Settings can choose another version than the name alone does.
   const ready = found === findProgram(program) ? findProgram(program, settings) : found;
   if (!localFiles) requireInMemory(source, ready);
@@ -67,5 +64,6 @@ async function loadSource(source: ProgramSource, options: LoadContext): Promise<
     );
   }
 
-  return await loadCustom(source, options);
+  const { loadProject } = await import("./project/load-project.ts");
+  return await loadProject(source, options);
 }

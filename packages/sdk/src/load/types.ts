@@ -1,6 +1,5 @@
 import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
-import type { RunResult } from "@quorate/sandbox";
 import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
@@ -11,14 +10,11 @@ export type ProgramSource = {
   /** The path of a script or a WebAssembly module, a key of `files`, or a ready program such as `stv` or `stv@1.1`. */
   readonly program: string;
   /**
-   * Runs a Python, JavaScript or TypeScript file as it runs in the working directory, where every file keeps its path.
-   * The job gets the program, what that imports, and `data`. Default false.
+   * Gives a script only what `python` or `node` would: an export is no result, and there's no `print`. Python is 3.13
+   * unless `runtime` says otherwise. Default false.
    */
   readonly project?: boolean | undefined;
-  /**
-   * Paths of files, folders or patterns. The program finds each under its last name, in a project under its path, or
-   * under `name` for `name=path`.
-   */
+  /** Paths of files, folders or patterns. The program finds each under its path, or under `name` for `name=path`. */
   readonly data?: string | readonly string[] | undefined;
   /** More files, by name, with their content. */
   readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
@@ -76,7 +72,7 @@ export type LoadedProgram = Package & {
   /** What the user should know about its files. */
   readonly notes?: readonly string[];
   readonly tables?: readonly FileReport[];
-  /** For a project: how it runs, and all that a job sends. Show it before payment. */
+  /** If a job gets code that the call doesn't name: how it runs, and all that is sent. Show it before payment. */
   readonly sends?: string;
 };
 
@@ -103,18 +99,15 @@ export type LoadOptions = {
   readonly spelling?: OptionSpelling | undefined;
   /** Data files from `fetchOrigins`. They reach the program unchanged, and the manifest gets their recipes. */
   readonly origins?: readonly FetchedOrigin[] | undefined;
-  /**
-   * Runs custom code whose data has spaces or parentheses in its names, to see which spelling it opens. With false, the
-   * spelling is guessed, with a warning in `notes`. Default: `previewOwn`.
-   */
-  readonly preview?: ((pkg: Package) => Promise<RunResult>) | false | undefined;
-  /** A batch's tasks, of which that preview runs a few. */
+  /** False if no local run follows. A program that brings its imports then gets a warning in `notes`. */
+  readonly preview?: boolean | undefined;
+  /** A batch's tasks. */
   readonly tasks?: readonly MapTask[] | undefined;
 };
 
 /** What the steps of a load share. */
 export type LoadContext = LoadOptions & {
   readonly spelling: OptionSpelling;
-  /** For warnings about paths: the entry of a program that a front end bundled, or the program folder that it's from. */
-  readonly local?: { readonly entry?: string; readonly folder?: string } | undefined;
+  /** The program folder that the program starts in, in place of the working directory. */
+  readonly folder?: string | undefined;
 };

@@ -9,12 +9,13 @@ import { sha256 } from "viem";
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x9cc231f8f4e74404abda1f1253514303f3f2c43938f15e0bf818e055ac4c77fc",
   "0x1a8faab465b5b114ff21895ff59cecef7b464185bc92a54245b53f9dbac27393",
+  "0x168511544110414f1c05420b8ee6b6fb01509c1956719b26a4396bd70a53c1aa",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */
 export function listProjectCode(pkg: Package): readonly string[] | undefined {
   const { launcher, project } = readProject(pkg) ?? {};
-  if (project === undefined || !KNOWN_LAUNCHERS.includes(sha256(utf8(launcher as string)))) return undefined;
+  if (project === undefined || !KNOWN_LAUNCHERS.includes(sha256(utf8(launcher ?? "")))) return undefined;
 
   // A loader puts the entry among the code. In a package that was made by hand, it could be a data file.
   if (!project.files.some(({ path }) => path === project.entry)) return undefined;

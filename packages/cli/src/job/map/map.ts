@@ -39,7 +39,7 @@ import {
 import { applyPreview, type MapCommand, type MapOptions, runJobs } from "./map-jobs.ts";
 import { checkTaskTables } from "./task-tables.ts";
 import { explainFailures, pluralize } from "./task-trial.ts";
-import { findFiles, readTasks } from "./tasks.ts";
+import { findFiles, findPathRule, readTasks } from "./tasks.ts";
 
 /** The wall time that providers allow by default. Longer jobs mean fewer jobs to pay for. */
 const MAX_WALL_TIME_S = 600;
@@ -116,8 +116,9 @@ async function loadWork(
 ): Promise<Pick<MapCommand, "work" | "pkg"> & { readonly programId: string }> {
   const { output } = context;
   const ask = createAsk(context, options);
+  const fitsPath = existsSync(program) ? findPathRule({ program, runtime: options.runtime }) : undefined;
   const read = (header = options.header) =>
-    readTasks({ ...options, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
+    readTasks({ ...options, fitsPath, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
   const { tables, ...work } = await read().catch((error: unknown) => {
     // A saved batch may have taken row 1 for the header unasked. It resumes only if that yields its original tasks.
     const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;

@@ -1,12 +1,13 @@
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
-import { FatalError } from "@quorate/core";
+import { FatalError, isSafeFileName } from "@quorate/core/internal";
 import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/internal/node";
 import {
   type AmbiguityOptions,
   type AskAboutTable as Ask,
   describeLeftOut,
   type FileReport,
+  findLanguage,
   resolveAmbiguities,
   splitSecrets,
   toPackagePath,
@@ -27,7 +28,8 @@ export type TaskOptions = TableOptions & {
   readonly each?: string;
   readonly eachFile?: readonly string[];
   readonly arg?: readonly string[];
-  readonly project?: boolean;
+  /** Whether a program of the user's own can get a task's file under this path. */
+  readonly fitsPath?: ((path: string) => boolean) | undefined;
 };
 
 const MAX_TABLE_BYTES = 64 * 1_048_576;
@@ -66,7 +68,7 @@ export function findFiles<T extends TaskOptions>(options: T, warn: (text: string
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(
-  { each, eachFile, arg = [], project, ...table }: TaskOptions,
+  { each, eachFile, arg = [], fitsPath, ...table }: TaskOptions,
   warn: (text: string) => void = () => {},
   ask?: Ask,
 ): Promise<Tasks & { readonly tables?: readonly FileReport[] }> {
@@ -76,7 +78,7 @@ export async function readTasks(
   }
   if (each === undefined && eachFile !== undefined) {
     const files = eachFile.map((name) => ({ name, bytes: readFile(name) }));
-    return project ? toProjectTasks(files, arg) : filesToTasks(files, arg);
+    return toFileTasks(files, arg, fitsPath);
   }
   throw new FatalError(
     "USAGE_TASKS",
@@ -84,14 +86,21 @@ export async function readTasks(
   );
 }
 
-/** Each task gets its file at its own path. */
-function toProjectTasks(files: Parameters<typeof filesToTasks>[0], args: readonly string[]): Tasks {
-  const paths = files.map(({ name }) => toPackageName(relative(".", name)));
-  const outside = paths.findIndex((path) => path.startsWith("../") || isAbsolute(path));
-  if (outside !== -1)
-    throw new FatalError("USAGE_TASKS", `${files[outside]?.name} is outside the project. Copy it there.`);
+/** Python and JavaScript have a launcher, which restores any name. */
+export function findPathRule(source: Parameters<typeof findLanguage>[0]): TaskOptions["fitsPath"] {
+  return findLanguage(source) === "other" ? (path) => isSafeFileName(path) && toPackagePath(path) === path : () => true;
+}
 
+/** Each task gets its file at its own path, if all of them are in the project. Otherwise they get their last names. */
+function toFileTasks(
+  files: Parameters<typeof filesToTasks>[0],
+  args: readonly string[],
+  fitsPath: TaskOptions["fitsPath"],
+): Tasks {
   const work = filesToTasks(files, args);
+  const paths = files.map(({ name }) => toPackageName(relative(".", name)));
+  if (!paths.every((path) => !path.startsWith("../") && !isAbsolute(path) && fitsPath?.(path))) return work;
+
   const isTemplate = columnsInArguments(args).length > 0;
   const tasks = paths.map((path, index) => ({
     args: isTemplate ? args.map((arg) => arg.replaceAll("{file}", () => path)) : [path],

@@ -61,7 +61,7 @@ export async function loadJob(context: Context, program: string, typed: RequestO
 
   reportVersions({ pkg }, output);
   const seen = await checkStartup(pkg, signal);
-  const unchecked = options.project && options.preview === undefined ? NOT_CHECKED : undefined;
+  const unchecked = pkg.sends !== undefined && options.preview === undefined ? NOT_CHECKED : undefined;
   const incomplete = seen === undefined ? unchecked : checkProjectRun({ pkg, result: seen }).warning;
   if (incomplete !== undefined) output.warn(incomplete);
 

@@ -7,7 +7,7 @@ import { runtimeNames } from "../../package/runtime-names.ts";
 /** Adds the options for the program, its input and its limits. */
 export function withPackageOptions(command: Command): Command {
   command
-    .option("--project", "run a script as it runs in this folder, with its imports and installed packages")
+    .option("--project", "give a script only what python or node would, so that an export is no result")
     .option("--runtime <name>", `${runtimeNames} (default: from the file name)`)
     .option("--data <file...>", "files and folders the program can read, as path or name=path")
     .option("--origin <recipe...>", "JSON recipes of data to fetch from a chain or a job, which others can check")

@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
-import { basename, extname, normalize, relative } from "node:path";
-import { FatalError, isSpacedFileName } from "@quorate/core/internal";
-import { isPattern, toPackageName } from "@quorate/core/internal/node";
+import { basename, extname } from "node:path";
+import { FatalError } from "@quorate/core";
+import { isPattern } from "@quorate/core/internal/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs/internal";
 import { describeVersions } from "@quorate/runtimes/internal";
-import { decodeName, toStdinName } from "@quorate/sandbox/internal/project";
+import { decodeName } from "@quorate/sandbox/internal/project";
 import { type AnnouncedDraw, hashRules, identifyProgram } from "@quorate/sdk/internal/certificates";
-import { nameInPackage } from "@quorate/sdk/internal/node";
+import { placeInputs } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";
 import { type LoadedPackage, loadPackage, type ProgramOptions } from "../../package/load-package.ts";
-import { createNamePreview } from "../../package/preview.ts";
+import { findProject } from "../../package/project.ts";
 import { PERIOD } from "../series/period-files.ts";
 import { checkDrawOptions } from "./draw.ts";
 
@@ -34,7 +34,7 @@ export async function showRules(context: Context, program: string, options: Rule
 
   const ready =
     existsSync(program) || options.project ? undefined : findProgram(program, settingsOf(options.set ?? []));
-  const inputs = ready === undefined ? withPlaceholders(options) : withoutData(ready, options);
+  const inputs = ready === undefined ? withPlaceholders(program, options) : withoutData(ready, options);
   const pkg = await loadInputs(program, inputs, context);
   checkDrawOptions(pkg, options);
   if (pkg.sends !== undefined) context.output.step(pkg.sends);
@@ -45,11 +45,9 @@ export async function showRules(context: Context, program: string, options: Rule
 
   const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
   const { hash, ...files } = hashRules(pkg, { draw });
-  const toPaths = (names: readonly string[]): readonly string[] => (options.project ? names.map(decodeName) : names);
-  const [dataFiles, runnableData] = [toPaths(files.dataFiles), toPaths(files.runnableData)];
+  const [dataFiles, runnableData] = [files.dataFiles.map(decodeName), files.runnableData.map(decodeName)];
 
-  const isData = (name: string): boolean => dataFiles.includes(name) || dataFiles.includes(nameInPackage(name));
-  const missing = Object.keys(inputs.files ?? {}).find((name) => !isData(name));
+  const missing = Object.keys(inputs.files ?? {}).find((name) => !dataFiles.includes(name));
   if (missing !== undefined) {
     throw new FatalError(
       "USAGE_FILE",
@@ -107,8 +105,7 @@ function describeRunnable(files: readonly string[]): string {
 
 /** A placeholder is already converted, so the options for workbooks only apply if a real one remains. */
 async function loadInputs(program: string, inputs: ProgramOptions, context: Context): Promise<LoadedPackage> {
-  const load = (options: ProgramOptions): Promise<LoadedPackage> =>
-    loadPackage(program, options, context.home, true, { preview: createNamePreview(context) });
+  const load = (options: ProgramOptions): Promise<LoadedPackage> => loadPackage(program, options, context.home, true);
 
   const hasPlaceholders = Object.keys(inputs.files ?? {}).length > 0;
   if (hasPlaceholders && inputs.sheet !== undefined) {
@@ -134,27 +131,18 @@ export function withoutData(ready: Program, options: ProgramOptions): ProgramOpt
   return { ...options, data: [], set: [...set, ...renamed] };
 }
 
-/** Replaces the files that don't exist yet with empty ones. */
-function withPlaceholders(options: ProgramOptions): ProgramOptions {
-  const { stdin, sheet, project } = options;
-  const data = options.data?.filter((text) => project || stdin === undefined || normalize(text) !== normalize(stdin));
-  const getName = (text: string): string => {
-    const name = project ? getProjectPath(text) : parseFile(text).name;
-    return sheet === undefined ? name : name.replace(WORKBOOK, ".csv");
-  };
+/** Replaces the files that don't exist yet with empty ones, under the names that a job gives them. */
+function withPlaceholders(program: string, options: ProgramOptions): ProgramOptions {
+  const { data, stdin, sheet, runtime } = options;
+  const project = findProject(program);
+  const place = project
+    ? placeInputs({ program: project.program, runtime: runtime ?? project.runtime }, program)
+    : placeInputs({ program, runtime });
+  const asConverted = (name: string): string => (sheet === undefined ? name : name.replace(WORKBOOK, ".csv"));
 
   const isMissing = (text: string): boolean => !isPattern(text) && !existsSync(parseFile(text).path);
-  const missing = [data ?? [], stdin ?? []].flat().filter(isMissing);
-
-  // A job keeps the folders of such files, which it can only do for files that exist.
-  const names = [data ?? [], stdin ?? []].flat().map(getName);
-  const twin = missing.find((text) => names.filter((name) => name === getName(text)).length > 1);
-  if (twin !== undefined && !project)
-    throw new FatalError("USAGE_FILE", `Another file has the same name as ${twin}. Give it its own: NAME=${twin}`);
-
-  const placeholders = (data ?? []).filter(isMissing).map(getName);
-  const missingStdin = stdin !== undefined && isMissing(stdin) ? stdin : undefined;
-  const stdinName = missingStdin && (project ? toStdinName(missingStdin) : getName(missingStdin));
+  const placeholders = (data ?? []).filter(isMissing).map(place.data).map(asConverted);
+  const stdinName = stdin !== undefined && isMissing(stdin) ? asConverted(place.stdin(stdin)) : undefined;
   return {
     ...options,
     ...(data !== undefined && { data: data.filter((text) => !isMissing(text)) }),
@@ -163,15 +151,7 @@ function withPlaceholders(options: ProgramOptions): ProgramOptions {
   };
 }
 
-/** A project's file has its own path, unless it's given as `path=file`. */
-function getProjectPath(text: string): string {
-  const { path } = parseFile(text);
-  return toPackageName(relative(".", path === text ? text : text.slice(0, -path.length - 1)));
-}
-
 function parseFile(text: string): { readonly name: string; readonly path: string } {
   const at = existsSync(text) ? -1 : text.indexOf("=");
-  const name = at < 1 ? basename(text) : text.slice(0, at);
-  // The loader decides whether a name keeps its spaces.
-  return { name: isSpacedFileName(name) ? name : nameInPackage(name), path: text.slice(at + 1) };
+  return { name: at < 1 ? basename(text) : text.slice(0, at), path: text.slice(at + 1) };
 }

@@ -7,7 +7,8 @@ import { canShowBallots, hasOriginalHash, isPlainReading, readTableRecord } from
 /** What a certificate reveals about a project's files or a job's table, or can't prove of it. */
 export function findDisclosureWarning(pkg: Package, shows: Exclude<CertificateShows, "result">): string | undefined {
   if (shows === "program") {
-    const own = readProject(pkg)?.project.files.filter(({ isDependency }) => !isDependency);
+    const { launcher, project } = readProject(pkg) ?? {};
+    const own = launcher === undefined ? undefined : project?.files.filter(({ isDependency }) => !isDependency);
     const names = own?.map(({ path }) => path.replace("/project/", ""));
     if (names !== undefined)
       return `The program includes these files, so this certificate shows them: ${names.join(", ")}`;

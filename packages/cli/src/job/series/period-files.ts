@@ -60,7 +60,7 @@ export async function resolveFiles(
     if (path === undefined || (place.includes(PERIOD) && !existsSync(path))) return { files, missing: found };
 
     const keepsPath = isProject && place === text && !isUrl(place);
-    const packed = name ?? (isProject ? basename(path) : undefined);
+    const packed = name ?? (isProject || place.includes(PERIOD) ? basename(path) : undefined);
     files.push(keepsPath || packed === undefined ? path : `${packed}=${path}`);
   }
   return { files };

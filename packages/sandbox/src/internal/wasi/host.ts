@@ -68,7 +68,7 @@ export class WasiHost {
       this.#clock.watch({ onObserve, timeShift });
       onOpen?.(name);
     };
-    const listeners = { onOpen: open, onTrace, onObserve };
+    const listeners = { onOpen: open, onTrace, onObserve, files };
     this.#paths = new PathCalls(this.#guest, this.#descriptors, this.#tree, this.#files, features, listeners);
     const { root } = this.#tree;
     const input = manifest.stdin === undefined ? new Uint8Array(0) : (files.get(manifest.stdin) as Uint8Array);

@@ -1,4 +1,5 @@
 import type { EngineInput } from "../engine.ts";
+import { hasLauncher } from "../launcher-files.ts";
 import { Errno, OpenFlag } from "./abi.ts";
 import { fail } from "./call-failed.ts";
 import { type Descriptor, type DescriptorTable, fileDescriptor } from "./descriptors.ts";
@@ -40,7 +41,7 @@ export class PathCalls {
     tree: FileTree,
     files: FileCalls,
     features: Features,
-    { onOpen, onTrace, onObserve }: Pick<EngineInput, "onOpen" | "onTrace" | "onObserve">,
+    { onOpen, onTrace, onObserve, files: given }: Pick<EngineInput, "onOpen" | "onTrace" | "onObserve" | "files">,
   ) {
     this.#guest = guest;
     this.#descriptors = descriptors;
@@ -49,7 +50,7 @@ export class PathCalls {
     this.#features = features;
     this.#onOpen = onOpen;
     this.#onObserve = onObserve;
-    this.#tracer = onTrace && new PathTracer(guest, descriptors, onTrace);
+    this.#tracer = onTrace && new PathTracer(guest, descriptors, onTrace, hasLauncher(given));
   }
 
   addDevice(name: string, write: (bytes: Uint8Array) => void): void {

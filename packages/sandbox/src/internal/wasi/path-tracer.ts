@@ -9,15 +9,17 @@ type PathArguments = [fd: number, path: number, length: number];
 /** The launcher's own lookups. */
 const QUIET = "/.quorate/";
 
-/** Reports a project's paths, after the call has looked them up. It costs no fuel. */
+/** Reports a program's paths, after the call has looked them up. It costs no fuel. */
 export class PathTracer {
   readonly #guest: Guest;
   readonly #descriptors: DescriptorTable;
   readonly #onTrace: (event: string) => void;
   readonly #folders = new WeakMap<Descriptor, string>();
-  #hasLaunched = false;
+  #hasLaunched: boolean;
 
-  constructor(guest: Guest, descriptors: DescriptorTable, onTrace: (event: string) => void) {
+  /** @param hasLauncher Whether the program's own lookups only begin once a launcher has run. */
+  constructor(guest: Guest, descriptors: DescriptorTable, onTrace: (event: string) => void, hasLauncher: boolean) {
+    this.#hasLaunched = !hasLauncher;
     this.#guest = guest;
     this.#descriptors = descriptors;
     this.#onTrace = onTrace;

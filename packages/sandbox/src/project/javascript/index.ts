@@ -36,7 +36,7 @@ export function launch(project: JavaScriptProject): void {
   });
 }
 
-function installGlobals(getBuiltin: (name: string) => object): void {
+export function installGlobals(getBuiltin: (name: string) => object): void {
   for (const name of ["module", "exports", "__dirname", "__filename", "self", "print"]) delete globals[name];
 
   // The engine's own libraries ask for each other by it, some with a trailing slash. Its `require` could run data files.

@@ -1,6 +1,6 @@
 import { dirname } from "node:path/posix";
-import { shellWord } from "@quorate/core/internal";
 import { isHidden, isSecretFile } from "../secrets.ts";
+import { spellData } from "../spell-data.ts";
 import type { OptionSpelling } from "../types.ts";
 import { MAY_DIFFER } from "./collected.ts";
 import type { Gap } from "./find-gaps.ts";
@@ -15,14 +15,16 @@ const HAS_OWN_FALLBACK = `Crypto Cryptodome cytoolz markupsafe msgpack simplejso
 export function isStop({ kind, path }: Gap): boolean {
   // pnpm keeps all packages in a hidden folder.
   const name = path.replace(/.*node_modules\//, "");
-  return kind === "lateImport" || ((kind === "unsent" || kind === "absolute") && !isHidden(name));
+  return (
+    kind === "lateImport" || kind === "misplaced" || ((kind === "unsent" || kind === "absolute") && !isHidden(name))
+  );
 }
 
 /** Explains the gaps that end a run. No sentence advises sending a secret. */
 export function describeStops(gaps: readonly Gap[], spelling: OptionSpelling): readonly string[] {
   const isOrdinary = ({ kind, path }: Gap): boolean => kind === "unsent" && !isSecretFile(path);
   const ordinary = gaps.filter(isOrdinary).map(({ path }) => path);
-  const others = gaps.filter((gap) => !isOrdinary(gap)).map(describeStop);
+  const others = gaps.filter((gap) => !isOrdinary(gap)).map((gap) => describeStop(gap, spelling));
   return ordinary.length === 0 ? others : [describeUnsent(ordinary, spelling), ...others];
 }
 
@@ -75,10 +77,9 @@ export function formatNames(names: readonly string[]): string {
 
 function describeUnsent(paths: readonly string[], spelling: OptionSpelling): string {
   const [first = ""] = paths;
-  const isFlag = spelling.option("data").startsWith("-");
   const advice =
     paths.length === 1
-      ? `wasn't sent. If it holds no secret, add ${spelling.option("data", isFlag ? shellWord(first) : first)}`
+      ? `wasn't sent. If it holds no secret, add ${spellData(first, spelling)}`
       : `weren't sent. Add those that hold no secret with ${spelling.option("data")}`;
 
   const hasFolder = paths.some((path) => path.endsWith("/"));
@@ -90,7 +91,11 @@ function describeUnsent(paths: readonly string[], spelling: OptionSpelling): str
   ].join(" ");
 }
 
-function describeStop({ kind, path }: Gap): string {
+function describeStop({ kind, path, names = [] }: Gap, spelling: OptionSpelling): string {
+  if (kind === "misplaced") {
+    const option = spellData(`${path}=${names[0]}`, spelling);
+    return `The program looks for ${path}, but gets ${names[0]} under its own path. Send it with ${option} instead.`;
+  }
   if (kind === "absolute")
     return `The program looks for ${path}, which only your computer has. Use a relative path inside the project.`;
   if (kind === "lateImport") {

@@ -1,11 +1,16 @@
+import { decodeName } from "@quorate/sandbox/internal/project";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import type { CollectedProject } from "./collect-project.ts";
 import { toRelative } from "./disk.ts";
-import { listTaskFiles } from "./other-tasks.ts";
+
+/** The paths of the files that a batch's tasks bring. */
+export function listTaskFiles(tasks: readonly MapTask[] = []): readonly string[] {
+  return [...new Set(tasks.flatMap(({ files = {} }) => Object.keys(files).map(decodeName)))];
+}
 
 /** Says how a project runs, and lists all that is sent. */
 export function describeSent(
-  { layout, code, dependencies, command, stdin }: CollectedProject,
+  { layout, code, dependencies, command }: CollectedProject,
   tasks?: readonly MapTask[],
 ): string {
   const toNames = (files: Iterable<string>): string[] => [...files].map((file) => toRelative(layout.cwd, file)).sort();
@@ -15,7 +20,7 @@ export function describeSent(
     data: [
       ...toNames([...layout.data].filter((file) => !code.has(file))),
       ...toNames(layout.folders).map((name) => `${name}/`),
-      ...(stdin === undefined ? [] : ["standard input"]),
+      ...(layout.stdin === undefined ? [] : ["standard input"]),
     ],
     "tasks' files": listTaskFiles(tasks),
     dependencies: [...new Set(dependencies)].sort(),

@@ -1,14 +1,22 @@
-import { readdirSync, realpathSync, type Stats, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, sep } from "node:path";
-import { readInput } from "../read-files.ts";
+import type { Computer } from "./computer.ts";
 
-/** A project's files, with those that a call gives by content on top. It reads each file once. Paths are absolute. */
+/**
+ * A project's files: those that a call gives by content, on top of this computer's. It reads each file once. Paths are
+ * absolute.
+ */
 export class Disk {
-  /** The files that were read from disk. Together they decide the package. */
+  /** Undefined if the project is exactly the given files. */
+  readonly computer: Computer | undefined;
+  /** The files that were read from this computer. Together they decide the package. */
   readonly reads: Map<string, Uint8Array> = new Map();
   readonly #given = new Map<string, Uint8Array>();
   readonly #givenFolders = new Set<string>();
   readonly #hidden: string[] = [];
+
+  constructor(computer?: Computer) {
+    this.computer = computer;
+  }
 
   give(path: string, content: Uint8Array): void {
     this.#given.set(path, content);
@@ -28,12 +36,15 @@ export class Disk {
     return this.#givenFolders.has(path) || this.#stat(path)?.isDirectory() === true;
   }
 
-  /** @throws FatalError `USAGE_FILE` */
+  /**
+   * @param path Without a computer, one of the given files.
+   * @throws FatalError `USAGE_FILE`
+   */
   read(path: string): Uint8Array {
     const known = this.#given.get(path) ?? this.reads.get(path);
     if (known !== undefined) return known;
 
-    const content = readInput(path);
+    const content = (this.computer as Computer).read(path);
     this.reads.set(path, content);
     return content;
   }
@@ -45,29 +56,11 @@ export class Disk {
 
   /** Follows links, except to a file that was given. */
   toRealPath(path: string): string {
-    return this.#given.has(path) || stat(path) === undefined ? path : realpathSync(path);
+    return this.#given.has(path) ? path : (this.computer?.toRealPath(path) ?? path);
   }
 
-  #stat(path: string): Stats | undefined {
-    return this.#hidden.some((hidden) => isInside(hidden, path)) ? undefined : stat(path);
-  }
-}
-
-/** Undefined for any path that can't be examined. */
-export function stat(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}
-
-/** A folder's names in order, or none if it can't be listed. */
-export function listNames(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
+  #stat(path: string): ReturnType<Computer["stat"]> {
+    return this.#hidden.some((hidden) => isInside(hidden, path)) ? undefined : this.computer?.stat(path);
   }
 }
 

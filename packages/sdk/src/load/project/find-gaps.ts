@@ -5,8 +5,9 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import type { TraceEvent } from "@quorate/sandbox/internal/project";
 import type { CollectedProject } from "./collect-project.ts";
 import { COMPILED } from "./collected.ts";
-import { isInside, listAncestors, listNames, stat } from "./disk.ts";
+import { isInside, listAncestors } from "./disk.ts";
 import { ROOT } from "./layout.ts";
+import { listNames, stat } from "./local-files.ts";
 import { SITE_PACKAGES } from "./python/collect-python.ts";
 import { normalizeName } from "./python/environment.ts";
 import { normalize, type SentFiles } from "./sent-files.ts";
@@ -14,6 +15,7 @@ import { normalize, type SentFiles } from "./sent-files.ts";
 /**
  * - `unsent`: a file or folder that it looked for.
  * - `absolute`: the same, by a path that only this computer has.
+ * - `misplaced`: a path that it looked for, and that is the last name of the data in `names`.
  * - `listed`: a folder that it listed or made, and that has the unsent `names`.
  * - `asScript`: a file beside a package's module, which it would have found as a script.
  * - `lateImport`: code that no fixed import names.
@@ -25,6 +27,7 @@ export type Gap = {
   readonly kind:
     | "unsent"
     | "absolute"
+    | "misplaced"
     | "listed"
     | "asScript"
     | "lateImport"
@@ -95,12 +98,21 @@ class GapFinder {
 
     const mount = this.#sent.findMount(path);
     if (mount === SITE_PACKAGES) return this.#checkInstalled(local, path.slice(mount.length + 1));
-    if (this.#sent.has(local) || stat(local) === undefined || local.includes("__pycache__")) return [];
+    if (this.#sent.has(local) || local.includes("__pycache__")) return [];
+    if (stat(local) === undefined) return this.#checkInShell(local, path);
 
     if (mount !== undefined && hasCompiledParts(local))
       return [{ kind: "compiled", path: mount.replace(/^.*node_modules\/(\.\d+\/)?/, "") }];
     // It made the folder itself, so it only misses the files there that it doesn't replace.
     return this.#created.has(path) ? this.#checkListing(local, this.#written) : [this.#toUnsent(local)];
+  }
+
+  /** Where a program starts in its own folder, a native run would have the caller's working directory instead. */
+  #checkInShell(local: string, path: string): readonly Gap[] {
+    const { cwd } = this.#project.layout;
+    const there = join(process.cwd(), relative(cwd, local));
+    const isData = isInside(cwd, local) && !/\.pyc?$/.test(path) && !this.#created.has(path);
+    return isData && stat(there)?.isFile() ? [this.#toUnsent(there)] : [];
   }
 
   /** `-m` puts the working directory first in `sys.path`, where a script has its own folder. */
@@ -171,7 +183,8 @@ class GapFinder {
   }
 
   #checkListing(folder: string, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {
-    const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path);
+    const { leftOut } = this.#project.layout;
+    const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path) && !leftOut.has(path);
     const names = listNames(folder).filter((name) => name !== "__pycache__" && isMissing(join(folder, name)));
     return names.length === 0 ? [] : [{ kind: "listed", path: this.#sent.show(folder), names }];
   }

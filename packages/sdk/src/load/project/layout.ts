@@ -1,14 +1,13 @@
 // What a call names: the program and its data, each at its own path.
-import { lstatSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, resolve } from "node:path";
-import { FatalError, shellWord } from "@quorate/core/internal";
-import { isPattern, matching } from "@quorate/core/internal/node";
+import { dirname, join, resolve } from "node:path";
+import { FatalError, utf8 } from "@quorate/core/internal";
 import { toStdinName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
-import { parseNamedFile, requirePackageSize } from "../read-files.ts";
-import { isSecretFile, mayBeSecret } from "../secrets.ts";
-import type { OptionSpelling, ProgramSource } from "../types.ts";
-import { Disk, isInside, listAncestors, listNames, stat, toRelative } from "./disk.ts";
+import { JAVASCRIPT_ABI } from "../../orders/abi/javascript.ts";
+import { PYTHON_ABI } from "../../orders/abi/python.ts";
+import type { ProgramSource } from "../types.ts";
+import { Disk, isInside, toRelative } from "./disk.ts";
+import type { Language } from "./language.ts";
 
 /** Where the sandbox has the project. */
 export const ROOT = "/project";
@@ -16,71 +15,81 @@ export const ROOT = "/project";
 /** All paths are absolute, on this computer. */
 export type Layout = {
   readonly disk: Disk;
+  readonly language: Language;
+  /** Where the program starts: the caller's working directory, unless the program has a folder of its own. */
   readonly cwd: string;
-  /** The working directory, or the folder above it that the call reaches with `..`. */
+  /** That folder, or the one above it that the call reaches with `..`. */
   readonly top: string;
   readonly entry: string;
+  /** Where the entry finds the ABI helper of its language. */
+  readonly helper: string | undefined;
+  /** Whether the program gets only what `python` or `node` would give it. */
+  readonly isAsNative: boolean;
   /** The folders of `PYTHONPATH`. */
   readonly searchPath: readonly string[];
   readonly data: ReadonlySet<string>;
+  /** The files and folders that the call names, by the path that the program has them at. */
+  readonly named: ReadonlyMap<string, string>;
   /** The empty folders among the data. Any other is there anyway, so naming it doesn't change the package. */
   readonly folders: readonly string[];
-  readonly warnings: readonly string[];
+  /** Standard input, and the path that it has if the program finds it among its files. */
+  readonly stdin: { readonly path: string; readonly content: Uint8Array } | undefined;
+  /** The files of data folders that aren't sent, with the reason. */
+  readonly leftOut: ReadonlyMap<string, string>;
 };
 
-/** A file or folder, and where the program finds it. */
-type Placed = { readonly path: string; readonly source: string };
+const HELPERS = { python: ["quorate_abi.py", PYTHON_ABI], javascript: ["quorate-abi.js", JAVASCRIPT_ABI] } as const;
 
 /**
- * @param searched The folders of `PYTHONPATH`, as they were stated.
+ * Lays out a project that is exactly the call's `files`, which have its program and its standard input.
+ *
  * @throws FatalError `USAGE_FILE`
  */
-export function readLayout(source: ProgramSource, searched: readonly string[], spelling: OptionSpelling): Layout {
-  const cwd = process.cwd();
+export function giveLayout(source: ProgramSource, language: Language): Layout {
+  const cwd = resolve(ROOT);
   const disk = new Disk();
-  const isOnlyStdin = (name: string): boolean => name === source.stdin && name === toStdinName(name);
-  const inMemory = [...encodeFiles(source.files ?? {})]
-    .filter(([name]) => !isOnlyStdin(name))
-    .map(([name, content]) => [place(name, spelling), content] as const);
-  const named = [source.data ?? []].flat().flatMap((text) => parseData(text, spelling));
-  const typedEntry = place(source.program, spelling);
-  const searchPath = searched.flatMap(placeSearched);
+  const given = listGivenFiles(source, language).map(([name, content]) => [placeName(cwd, name), content] as const);
+  for (const [path, content] of given) disk.give(path, content);
 
-  // A data link may only lead as far as the program and its data reach.
-  const dataTop = findTop(cwd, [typedEntry, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)]);
-  const top = findTop(dataTop, searchPath);
+  const entry = placeName(cwd, source.program);
+  const stdin = source.stdin === undefined ? undefined : encodeFiles(source.files ?? {}).get(source.stdin);
+  return {
+    ...{ disk, language, cwd, top: cwd, entry },
+    helper: giveHelper(disk, language, entry),
+    isAsNative: source.project === true,
+    searchPath: listSearched(source, language).map((name) => placeName(cwd, name)),
+    data: new Set(given.map(([path]) => path).sort()),
+    named: new Map(),
+    folders: [],
+    stdin: stdin && { path: resolve(cwd, source.stdin as string), content: stdin },
+    leftOut: new Map(),
+  };
+}
 
-  const warnings: string[] = [];
-  const placed = named.flatMap((each) => expand(each, dataTop, warnings));
-  const isFolder = (each: Placed): boolean => stat(each.source)?.isDirectory() === true;
-  const files = placed.filter((each) => !isFolder(each));
-  requirePackageSize([...new Set(files.map(({ source }) => toRelative(process.cwd(), source)))]);
+/** The call's `files`, without one that only stands for standard input. */
+export function listGivenFiles(
+  { files = {}, stdin }: ProgramSource,
+  language: Language,
+): readonly (readonly [name: string, content: Uint8Array])[] {
+  const isOnlyStdin = (name: string): boolean => language !== "other" && name === stdin && name === toStdinName(name);
+  return [...encodeFiles(files)].filter(([name]) => !isOnlyStdin(name));
+}
 
-  const sources = new Map<string, string>();
-  for (const { path, source: file } of files) {
-    const name = toRelative(cwd, path);
-    if ((sources.get(path) ?? file) !== file || inMemory.some(([other]) => other === path))
-      throw new FatalError("USAGE_FILE", `Two files would be ${name}. Leave one out, or give it another path.`);
+/** The folders of `PYTHONPATH`, as they were stated. */
+export function listSearched({ env }: ProgramSource, language: Language): readonly string[] {
+  return language === "python" ? (env?.PYTHONPATH?.split(":").filter(Boolean) ?? []) : [];
+}
 
-    sources.set(path, file);
-    disk.give(path, disk.read(file));
-  }
-  for (const [path, content] of inMemory) disk.give(path, content);
+/** Puts the ABI helper beside the entry, unless the project has its own. It's only sent if it's imported. */
+export function giveHelper(disk: Disk, language: Language, entry: string): string | undefined {
+  if (language === "other") return undefined;
 
-  // Python and Node both look for a script's neighbors where it really is.
-  const entry = disk.toRealPath(typedEntry);
-  if (!isInside(top, entry)) {
-    const target = toRelative(cwd, entry);
-    throw new FatalError("USAGE_FILE", `${source.program} is a link out of the project. Name ${target} instead.`);
-  }
-  if (!disk.isFile(entry))
-    throw new FatalError("USAGE_FILE", `There is no file ${source.program}. Name the script that you would run.`);
+  const [name, source] = HELPERS[language];
+  const path = join(dirname(entry), name);
+  if (disk.isFile(path)) return undefined;
 
-  const data = new Set([...sources.keys(), ...inMemory.map(([path]) => path)].sort());
-  const namedFolders = new Set(placed.filter(isFolder).map(({ path }) => path));
-  const parents = new Set([...data, ...namedFolders].flatMap((path) => listAncestors(dirname(path))));
-  const folders = [...namedFolders].filter((folder) => !parents.has(folder));
-  return { disk, cwd, top, entry, searchPath, data, folders, warnings };
+  disk.give(path, utf8(source));
+  return path;
 }
 
 /** A project file's path in the sandbox. */
@@ -88,79 +97,8 @@ export function toSandboxPath({ top }: Pick<Layout, "top">, path: string): strin
   return path === top ? ROOT : `${ROOT}/${toRelative(top, path)}`;
 }
 
-/** The nearest folder, from `start` up, that holds all of these paths. */
-function findTop(start: string, paths: readonly string[]): string {
-  return paths.every((path) => isInside(start, path)) || start === dirname(start)
-    ? start
-    : findTop(dirname(start), paths);
-}
-
-/** Python skips a folder of `PYTHONPATH` that isn't there. */
-function placeSearched(text: string): readonly string[] {
-  const path = resolve(text);
-  if (isInside(process.cwd(), path)) return [path];
-  if (stat(path) === undefined) return [];
-  if (!isAbsolute(text)) return [path];
-
-  const advice = `To send what the program imports from it, write it as ${toRelative(process.cwd(), realpathSync(path)) || "."}.`;
-  throw new FatalError("USAGE_FILE", `PYTHONPATH has ${text}, which is outside the project. ${advice}`);
-}
-
-function parseData(text: string, spelling: OptionSpelling): readonly Placed[] {
-  const matches = isPattern(text) ? matching(text) : [];
-  if (matches.length > 0) return matches.flatMap((match) => parseData(match, spelling));
-
-  const { name, path: source } = parseNamedFile(text);
-  if (isInside(resolve(source), process.cwd())) {
-    const advice = "Name the files and folders that the program reads.";
-    throw new FatalError("USAGE_FILE", `${spelling.option("data", text)} would send the whole project. ${advice}`);
-  }
-  return [{ path: place(source === text ? text : name, spelling), source: resolve(source) }];
-}
-
-/** An absolute path would put this computer's folders into the package, unless it's inside the project. */
-function place(text: string, spelling: OptionSpelling): string {
-  const path = resolve(text);
-  if (!isAbsolute(text) || isInside(process.cwd(), path)) return path;
-
-  const real = stat(dirname(path)) === undefined ? path : join(realpathSync(dirname(path)), basename(path));
-  if (isInside(process.cwd(), real)) return real;
-
-  throw new FatalError(
-    "USAGE_FILE",
-    `${text} is outside the project, which is the working directory. Run this in the project's folder. ` +
-      `Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
-  );
-}
-
-/** Lists a folder with what it holds, except hidden files, Python's caches and what could be a secret. */
-function expand(placed: Placed, top: string, warnings: string[], above: readonly string[] = []): readonly Placed[] {
-  if (stat(placed.source)?.isDirectory() !== true) return [placed];
-
-  const all = listNames(placed.source);
-  // One checkout may have kept the cache of a deleted package.
-  if (above.length > 0 && all.join() === "__pycache__") return [];
-
-  const listed = [...above, realpathSync(placed.source)];
-  const inner = all.flatMap((name) => {
-    if (name.startsWith(".") || name === "__pycache__") return [];
-
-    const each = { path: join(placed.path, name), source: join(placed.source, name) };
-    const isStray = lstatSync(each.source).isSymbolicLink() && !isSafeLink(each.source, top, listed);
-    if (!isStray && !isSecretFile(name, each.source)) return expand(each, top, warnings, listed);
-
-    const reason = isStray ? "it's a link to a place that you didn't name" : "it may hold a secret";
-    warnings.push(`${toRelative(process.cwd(), each.path)} isn't sent, because ${reason}.`);
-    return [];
-  });
-  return [placed, ...inner];
-}
-
-/** @param above The folders that are being listed. */
-function isSafeLink(link: string, top: string, above: readonly string[]): boolean {
-  if (stat(link) === undefined) return false;
-
-  const target = realpathSync(link);
-  const isLoop = above.some((folder) => isInside(target, folder));
-  return isInside(top, target) && !mayBeSecret(toRelative(top, target)) && !isLoop;
+function placeName(cwd: string, name: string): string {
+  const path = resolve(cwd, name);
+  if (isInside(cwd, path) && !name.startsWith("/")) return path;
+  throw new FatalError("USAGE_FILE", `${JSON.stringify(name)} leads out of the project. Use a path inside it.`);
 }

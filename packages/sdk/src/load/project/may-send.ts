@@ -1,7 +1,6 @@
 // Which files an import brings into a project's package, although the user didn't name them.
 import { basename } from "node:path";
 import { isNodeModule } from "@quorate/sandbox/internal/project";
-import { isSecretFile, mayBeSecret } from "../secrets.ts";
 import { isInside, toRelative } from "./disk.ts";
 import type { Layout } from "./layout.ts";
 
@@ -15,22 +14,33 @@ export function maySendJavaScript(
   folder: string | undefined,
   isByProgram: boolean,
 ): boolean {
-  const { data, top } = layout;
+  const { data } = layout;
   if (isNodeModule(file)) return false;
   // JSON that the user calls data stays data.
   if (data.has(file)) return !file.endsWith(".json");
 
-  if (folder === undefined) return isByProgram && mayFollow(layout, top, file);
+  if (folder === undefined) return isByProgram && mayFollowOwn(layout, file);
   return /[\\/]node_modules[\\/]/.test(folder) || mayFollow(layout, folder, file);
 }
 
 /** The same for a module outside the virtual environment. */
 export function maySendPython(layout: Layout, file: string, isByProgram: boolean): boolean {
-  return isByProgram && (layout.data.has(file) || mayFollow(layout, layout.top, file));
+  return isByProgram && (layout.data.has(file) || mayFollowOwn(layout, file));
+}
+
+/** A module of settings often has a password. Only `project` has the user read the list of what is sent. */
+function mayFollowOwn(layout: Layout, file: string): boolean {
+  const { disk, top, helper, isAsNative } = layout;
+  if (file === helper) return true;
+  if (!mayFollow(layout, top, file)) return false;
+  return isAsNative || disk.computer?.needsSecretWarning(basename(file), disk.read(file)) !== true;
 }
 
 /** Whether an import alone may send a file. A link mustn't lead to one that it couldn't. */
 function mayFollow({ disk }: Layout, folder: string, path: string): boolean {
+  if (disk.computer === undefined) return true;
+
+  const { isSecretFile, mayBeSecret } = disk.computer;
   const isOrdinary = (file: string): boolean => isInside(folder, file) && !mayBeSecret(toRelative(folder, file));
   return isOrdinary(path) && isOrdinary(disk.toRealPath(path)) && !isSecretFile(basename(path), path);
 }

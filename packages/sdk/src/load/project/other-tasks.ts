@@ -1,16 +1,12 @@
 import { basename, dirname, extname, join, resolve } from "node:path";
-import { decodeName } from "@quorate/sandbox/internal/project";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import { sampleTasks } from "../../tasks/trial.ts";
-import { isInside, listNames, stat } from "./disk.ts";
-import { CONFIG_FILE, JAVASCRIPT } from "./javascript/collect-javascript.ts";
+import { CONFIG_FILE, JAVASCRIPT } from "./collected.ts";
+import { listTaskFiles } from "./describe-sent.ts";
+import { isInside } from "./disk.ts";
 import type { Layout } from "./layout.ts";
+import { listNames, stat } from "./local-files.ts";
 import type { SentFiles } from "./sent-files.ts";
-
-/** The paths of the files that a batch's tasks bring. */
-export function listTaskFiles(tasks: readonly MapTask[] = []): readonly string[] {
-  return [...new Set(tasks.flatMap(({ files = {} }) => Object.keys(files).map(decodeName)))];
-}
 
 /**
  * A batch only tries a few tasks. This lists the unsent files that the others name, or that lie beside a file which

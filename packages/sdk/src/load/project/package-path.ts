@@ -2,7 +2,7 @@ import { FatalError, isSafeFileName, isSpacedFileName } from "@quorate/core/inte
 import { encodeName } from "@quorate/sandbox/internal/project";
 
 /** The package's own files, and the folder that the launcher makes. */
-const RESERVED = /^(project\/|quorate-(project|stdin|encoded)|python-(start|layer|pandas|\d))/;
+const RESERVED = /^(project\/|quorate-(project|script\.|stdin|encoded)|python-(start|layer|pandas|\d))/;
 
 /**
  * Returns the name under which a project's data file travels. The program finds it at its path.

@@ -21,8 +21,9 @@ export async function findProjectWarnings(
   source: ProgramSource,
   context: LoadContext,
 ): Promise<readonly string[]> {
+  const { leftOut, cwd } = project.layout;
   return [
-    ...project.layout.warnings,
+    ...[...leftOut].map(([path, reason]) => `${toRelative(cwd, path)} isn't sent, because ${reason}.`),
     ...findSecrets(project, context),
     ...findLinkedModules(project),
     ...project.warnings,
@@ -58,15 +59,17 @@ function findLinkedModules({ layout: { disk, cwd }, code }: CollectedProject): r
 
 /** What a shell gives a program, and a job doesn't. */
 function findLostInputs(
-  { layout, code, project }: CollectedProject,
+  { layout, code, isBuilt }: CollectedProject,
   { env = {}, stdin }: ProgramSource,
   context: LoadContext,
 ): readonly string[] {
+  if (layout.language === "other" || isBuilt) return [];
+
   const own = [...code].filter((file) => !file.endsWith(".json"));
   const text = own.map((file) => layout.disk.readText(file)).join("\n");
 
   const names = new Set([
-    SEARCH_VARIABLES[project.language],
+    SEARCH_VARIABLES[layout.language],
     ...Array.from(text.matchAll(VARIABLE), ([, name = ""]) => name),
   ]);
   // biome-ignore lint/plugin: only the names count, to say what a run in this shell would get.

@@ -1,7 +1,12 @@
 import { join, posix } from "node:path";
+import type { TraceEvent } from "@quorate/sandbox/internal/project";
 import type { CollectedProject } from "./collect-project.ts";
-import { listAncestors, toRelative } from "./disk.ts";
+import { isInside, listAncestors, toRelative } from "./disk.ts";
 import { ROOT, toSandboxPath } from "./layout.ts";
+import { stat } from "./local-files.ts";
+
+/** What the sandbox or an interpreter has of its own. */
+const OWN_FOLDER = /^\/(dev|tmp|usr)(\/|$)/;
 
 /** What a project sends, and where the sandbox's paths lead on this computer. */
 export class SentFiles {
@@ -9,7 +14,7 @@ export class SentFiles {
   readonly #paths: ReadonlySet<string>;
 
   constructor(project: CollectedProject) {
-    const { data, folders, cwd } = project.layout;
+    const { data, folders, cwd, entry } = project.layout;
     this.#project = project;
 
     const readable = project.project.files.filter(({ source }) => source !== undefined);
@@ -17,7 +22,7 @@ export class SentFiles {
     // A dependency's data may have been named through a link to its folder.
     const named = [...data].filter((file) => !project.code.has(file));
     const linked = named.flatMap((file) => this.toLocal(toSandboxPath(project.layout, file)) ?? []);
-    this.#paths = new Set([...data, ...linked, ...folders, ...code, cwd].flatMap(listAncestors));
+    this.#paths = new Set([...data, ...linked, ...folders, ...code, cwd, entry].flatMap(listAncestors));
   }
 
   /** Also true for a folder with a file that is sent. */
@@ -40,7 +45,19 @@ export class SentFiles {
 
   /** As the user would type it. */
   show(local: string): string {
-    return toRelative(this.#project.layout.cwd, local) || ".";
+    const isNear = this.#project.layout.cwd === process.cwd() || isInside(process.cwd(), local);
+    return isNear ? toRelative(process.cwd(), local) || "." : local;
+  }
+
+  /** Without a launcher, the sandbox's root is the working directory. This gives an event the path of a project's. */
+  fromRoot(event: TraceEvent): readonly TraceEvent[] {
+    const [kind, path] = event;
+    if (kind !== "missed" && kind !== "listed" && kind !== "created") return [];
+    if (OWN_FOLDER.test(normalize(path))) return [];
+
+    // Programs make no difference between `/a` and `a`, so this computer decides which was meant.
+    const isAbsolute = normalize(path).split("/").length > 2 && stat(normalize(path)) !== undefined;
+    return [[kind, isAbsolute ? path : ROOT + path]];
   }
 }
 

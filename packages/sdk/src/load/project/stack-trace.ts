@@ -1,15 +1,15 @@
-import type { Collected } from "./collected.ts";
+import type { CollectedProject } from "./collect-project.ts";
 import { ROOT } from "./layout.ts";
 
 /** A function's own text starts on this line of what `new Function` compiles. */
 const FIRST_LINE = 3;
 
 /** Gives a JavaScript project's stack traces its files and lines, and leaves out the launcher's frames. */
-export function withFileNames(diagnostics: string, { project }: Pick<Collected, "project">): string {
-  if (project.language !== "javascript") return diagnostics;
+export function withFileNames(diagnostics: string, { project, layout }: CollectedProject): string {
+  if (project.language !== "javascript" || layout.language !== "javascript") return diagnostics;
 
   return diagnostics
-    .replaceAll(/^ +at .*\((quorate-project\.js:|native\)).*\n?/gm, "")
+    .replaceAll(/^ +at .*\((quorate-(project|script)\.js:|native\)).*\n?/gm, "")
     .replaceAll(/<input>:(\d+):\d+/g, (_, number: string) => {
       const line = Number(number) - FIRST_LINE + 1;
       const file = project.files.findLast(({ lineOffset = Infinity }) => lineOffset < line);

@@ -1,16 +1,22 @@
 import { basename, dirname, join } from "node:path";
-import { FatalError, shellWord } from "@quorate/core/internal";
+import { FatalError, shellWord, utf8 } from "@quorate/core/internal";
+import { type CompiledModule, compileModule, type Kind } from "@quorate/sandbox/internal/compile";
 import { isNodeModule, type JavaScriptFile } from "@quorate/sandbox/internal/project";
-import { byPath, COMPILED, type Collected, MAY_DIFFER, type MissingDependency, toContent } from "../collected.ts";
+import {
+  byPath,
+  COMPILED,
+  CONFIG_FILE,
+  type Collected,
+  JAVASCRIPT,
+  MAY_DIFFER,
+  type MissingDependency,
+  toContent,
+} from "../collected.ts";
 import { isInside, listAncestors, toRelative } from "../disk.ts";
 import { type Layout, ROOT, toSandboxPath } from "../layout.ts";
 import { maySendJavaScript } from "../may-send.ts";
-import { type CompiledModule, compileModule } from "./compile.ts";
-import { getPackageName, type Kind, Resolver, TYPESCRIPT } from "./resolver.ts";
-
-export const JAVASCRIPT: RegExp = /\.([cm]?[jt]s|tsx)$/;
-/** These steer imports, so they count as code. */
-export const CONFIG_FILE: RegExp = /^(package|[jt]sconfig.*)\.json$/;
+import { getPackageName, Resolver, TYPESCRIPT } from "./resolver.ts";
+import { stripTypes } from "./strip-types.ts";
 
 const INSTALLERS = {
   "pnpm-lock.yaml": "pnpm",
@@ -21,6 +27,8 @@ const INSTALLERS = {
 };
 /** Above the last line of any dependency, which has no offset. */
 const FIRST_LINE_OFFSET = 100_000;
+/** The sandbox compiles a one-file script itself, which for a longer one would take more than a second. */
+const MAX_ONE_FILE_CHARACTERS = 131_072;
 
 type Module = Partial<CompiledModule> & {
   readonly error?: string;
@@ -88,6 +96,7 @@ class Collector {
       notFound: [],
       command: `${TYPESCRIPT.test(entry) ? "tsx" : "node"} ${shellWord(toRelative(cwd, entry))}`,
       warnings,
+      oneFile: this.#listOneFile(),
       dataCopies: this.#listDataCopies(),
       mounts: new Map([...this.#packages].map(([folder, mount]) => [mount, folder])),
       resolve: (importer, kind, specifier) => {
@@ -117,6 +126,20 @@ class Collector {
     }
   }
 
+  /** Its launcher only finds a file by a relative path, and has no TypeScript. */
+  #listOneFile(): Collected["oneFile"] {
+    const { entry, helper, cwd, disk } = this.#layout;
+    const { script = "", links } = this.#modules.get(entry) as Module;
+    const others = [...this.#modules.keys()].filter((file) => file !== entry);
+    const isAlone =
+      others.every((file) => file === helper) && links.every(([, specifier]) => specifier.startsWith("."));
+    if (!isAlone || script.length > MAX_ONE_FILE_CHARACTERS) return undefined;
+
+    const name = toRelative(cwd, entry).replace(/\.([cm]?)tsx?$/, ".$1js");
+    const content = TYPESCRIPT.test(entry) ? utf8(script) : disk.read(entry);
+    return new Map([[name, content], ...others.map((file) => [toRelative(cwd, file), disk.read(file)] as const)]);
+  }
+
   #isSent(file: string): boolean {
     return this.#modules.has(file) || this.#layout.data.has(file);
   }
@@ -127,14 +150,13 @@ class Collector {
       return { error: `${this.#locate(file)} is compiled, so it can't run in the sandbox`, links: [] };
 
     const source = this.#layout.disk.readText(file) as string;
-    const options = {
-      type: this.#resolver.findScope(dirname(file))?.manifest.type,
-      typescript: TYPESCRIPT.test(file) ? this.#resolver.readTypeScriptConfig().getOptions(file) : {},
-    };
+    const type = this.#resolver.findScope(dirname(file))?.manifest.type;
+    const options = TYPESCRIPT.test(file) ? (this.#resolver.readTypeScriptConfig()?.getOptions(file) ?? {}) : undefined;
+    const translate = options && ((text: string, isEsModule: boolean) => stripTypes(text, isEsModule, options));
 
     let compiled: CompiledModule;
     try {
-      compiled = compileModule(file, source, options);
+      compiled = compileModule(file, source, { type, translate });
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
       return { error: `${this.#locate(file).slice(ROOT.length + 1)} can't run: ${error.message}`, links: [] };
@@ -256,8 +278,6 @@ class Collector {
       !isOwn && basename(file) === "package.json" ? this.#resolver.readManifest(dirname(file)) : undefined;
     if (manifest === undefined || !("_where" in manifest)) return this.#layout.disk.read(file);
 
-    return Buffer.from(
-      JSON.stringify(Object.fromEntries(Object.entries(manifest).filter(([key]) => !key.startsWith("_")))),
-    );
+    return utf8(JSON.stringify(Object.fromEntries(Object.entries(manifest).filter(([key]) => !key.startsWith("_")))));
   }
 }

@@ -1,12 +1,10 @@
 // Node's resolution of modules. TypeScript files also get what `tsx` adds to it.
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { FatalError, utf8 } from "@quorate/core/internal";
-import { createFilesMatcher, createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
+import type { Kind } from "@quorate/sandbox/internal/compile";
 import { exports as matchExports, imports as matchImports } from "resolve.exports";
+import type { TypeScriptConfig } from "../computer.ts";
 import { type Disk, listAncestors } from "../disk.ts";
-
-export type Kind = "import" | "require";
 
 export type Manifest = {
   readonly name?: string;
@@ -21,12 +19,6 @@ export type Manifest = {
 
 type Scope = { readonly folder: string; readonly manifest: Manifest };
 
-type TypeScriptConfig = {
-  /** None for a file that it doesn't include. */
-  readonly getOptions: (file: string) => TsConfigJson.CompilerOptions;
-  readonly matchPaths: (specifier: string) => readonly string[];
-};
-
 /** How a specifier is completed. Without endings, it has to name a file exactly. */
 type Request = { readonly kind: Kind; readonly endings: readonly string[]; readonly isTypeScript: boolean };
 
@@ -40,7 +32,7 @@ export class Resolver {
   readonly #disk: Disk;
   readonly #cwd: string;
   readonly #manifests = new Map<string, Manifest | undefined>();
-  #config: TypeScriptConfig | undefined;
+  #config: { readonly found: TypeScriptConfig | undefined } | undefined;
 
   constructor(disk: Disk, cwd: string) {
     this.#disk = disk;
@@ -82,25 +74,22 @@ export class Resolver {
    *
    * @throws FatalError `USAGE_FILE`
    */
-  readTypeScriptConfig(): TypeScriptConfig {
-    this.#config ??= readConfig("The project's tsconfig.json", (): TypeScriptConfig => {
-      const found = getTsconfig(this.#cwd);
-      if (found === null) return { getOptions: () => ({}), matchPaths: () => [] };
+  readTypeScriptConfig(): TypeScriptConfig | undefined {
+    const { computer, reads } = this.#disk;
+    this.#config ??= {
+      found: readConfig("The project's tsconfig.json", () => computer?.findTypeScriptConfig(this.#cwd)),
+    };
 
-      // With all that it extends, it belongs to the call's identity.
-      this.#disk.reads.set(resolve(found.path, "options"), utf8(JSON.stringify(found.config)));
-      const matchFile = createFilesMatcher(found);
-      return {
-        getOptions: (file) => matchFile(file)?.compilerOptions ?? {},
-        matchPaths: createPathsMatcher(found) ?? (() => []),
-      };
-    });
-    return this.#config;
+    // It belongs to the call's identity.
+    const { found } = this.#config;
+    if (found !== undefined) reads.set(resolve(found.path, "options"), utf8(found.json));
+    return found;
   }
 
   #find(folder: string, specifier: string, request: Request): string | undefined {
+    // On Windows, the drive's letter follows the third slash.
     if (request.kind === "import" && specifier.startsWith("file:///"))
-      return this.#findPath(fileURLToPath(specifier), request);
+      return this.#findPath(resolve(decodeUrl(specifier.replace(/^file:\/\/(\/(?=\w:))?/, ""))), request);
 
     if (/^(\.\.?(\/|$)|\/)/.test(specifier)) {
       const isUrl = request.endings.length === 0;
@@ -108,7 +97,7 @@ export class Resolver {
     }
 
     const hasAliases = request.isTypeScript && !/[\\/]node_modules[\\/]/.test(folder);
-    const aliases = hasAliases ? this.readTypeScriptConfig().matchPaths(specifier) : [];
+    const aliases = hasAliases ? (this.readTypeScriptConfig()?.matchPaths(specifier) ?? []) : [];
     const aliased = aliases.map((path) => this.#findPath(resolve(path), request)).find((path) => path !== undefined);
     if (aliased !== undefined) return aliased;
 
@@ -189,14 +178,26 @@ function decodeUrl(specifier: string): string {
 }
 
 /** Undefined if the package doesn't offer it. */
-function match(manifest: Manifest, specifier: string, kind: Kind): string | undefined {
-  const options = { unsafe: true, conditions: ["node", "module-sync", kind] };
+function match({ name, exports, imports }: Manifest, specifier: string, kind: Kind): string | undefined {
+  const conditions = ["node", "module-sync", kind];
+  const options = { unsafe: true, conditions };
+  const manifest = { name, exports: dropUnmatched(exports, conditions), imports: dropUnmatched(imports, conditions) };
   try {
     if (specifier.startsWith("#")) return matchImports(manifest, specifier, options)?.[0];
     return matchExports(manifest, `.${specifier.slice(getPackageName(specifier).length)}`, options)?.[0];
   } catch {
     return undefined;
   }
+}
+
+/** After a condition whose own conditions all fail, Node tries the next one. `resolve.exports` would give up. */
+function dropUnmatched(target: unknown, conditions: readonly string[]): unknown {
+  if (typeof target !== "object" || target === null) return target;
+  if (Array.isArray(target)) return target.map((each) => dropUnmatched(each, conditions));
+
+  const entries = Object.entries(target).map(([key, value]) => [key, dropUnmatched(value, conditions)] as const);
+  if (entries.some(([key]) => /^[.#]/.test(key))) return Object.fromEntries(entries);
+  return entries.find(([key, value]) => value !== undefined && ["default", ...conditions].includes(key))?.[1];
 }
 
 function readConfig<Config>(name: string, read: () => Config): Config {

@@ -1,14 +1,13 @@
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { shellWord } from "@quorate/core/internal";
 import { type CodeFile, toText } from "@quorate/sandbox/internal/project";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
-import { isInside, listAncestors, listNames, toRelative } from "../disk.ts";
+import { isInside, listAncestors, toRelative } from "../disk.ts";
 import { type Layout, toSandboxPath } from "../layout.ts";
 import { maySendPython } from "../may-send.ts";
 import { chooseStart, type Start } from "./choose-start.ts";
-import { findMissing } from "./declared.ts";
-import { type Distribution, type Environment, findEnvironment } from "./environment.ts";
+import type { Distribution, Environment } from "./environment.ts";
 import { findModule, findModules } from "./find-module.ts";
 import { type Import, scanImports } from "./scan-imports.ts";
 import { BUILT_IN_MODULES, STANDARD_MODULES } from "./standard-library.ts";
@@ -38,7 +37,7 @@ type Importer = "program" | "data" | "dependency";
  * @throws FatalError `USAGE_FILE`
  */
 export function collectPython(layout: Layout, spelling: OptionSpelling): Collected {
-  const environment = findEnvironment(layout);
+  const environment = layout.disk.computer?.findEnvironment(layout);
   // A dependency is sent whole, so a source tree has to be found in its own place.
   for (const link of environment?.links ?? []) layout.disk.hide(link);
 
@@ -84,28 +83,56 @@ class Collector {
     const inSandbox = (path: string): string => toSandboxPath(this.#layout, path);
     const own = [...this.#code].map((file) => ({ path: inSandbox(file), source: toContent(disk.read(file), true) }));
     const installed = this.#listInstalledFiles();
+    const notFound = [...this.#notFound];
+    const wheels = this.#listWheels();
+    // Nothing here says which modules a wheel has.
+    const mayBeDeclared = wheels.length === 0 ? notFound : [];
     return {
       project: {
         language: "python",
         entry: inSandbox(entry),
         module,
         cwd: inSandbox(cwd),
-        searchPath: [...new Set([...searchPath.map(inSandbox), SITE_PACKAGES, ...editablePaths.map(inSandbox)])],
+        searchPath: [
+          ...new Set([
+            ...searchPath.map(inSandbox),
+            ...wheels.map(inSandbox),
+            SITE_PACKAGES,
+            ...editablePaths.map(inSandbox),
+          ]),
+        ],
         folders: folders.map(inSandbox).sort(),
         files: [...own.sort(byPath), ...installed.sort(byPath)],
       },
       code: this.#code,
       dependencies: this.#listDependencies(),
-      missing: findMissing(this.#layout, this.#environment, [...this.#notFound], spelling),
-      notFound: [...this.#notFound].map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
+      missing: disk.computer?.findMissing(this.#layout, this.#environment, mayBeDeclared, spelling) ?? [],
+      notFound: notFound.map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
       command: `python ${module === undefined ? shellWord(toRelative(cwd, entry)) : `-m ${shellWord(module)}`}`,
       warnings,
       mayBeScript,
+      oneFile: installed.length + wheels.length === 0 ? this.#listOneFile() : undefined,
       mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
       needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
       installedVersions: new Map(distributions.map(({ name, version }) => [name, version])),
       plugins: this.#listPlugins([...own, ...installed]),
     };
+  }
+
+  /** The interpreter imports from these archives itself. Of numpy and pandas, only its own can run. */
+  #listWheels(): readonly string[] {
+    const { data, isAsNative } = this.#layout;
+    return isAsNative ? [] : [...data].filter((file) => /^(?!numpy-|pandas-).*\.whl$/.test(basename(file)));
+  }
+
+  /** A script named like a standard module would replace that for its launcher. */
+  #listOneFile(): Collected["oneFile"] {
+    const { entry, helper, cwd, disk, searchPath } = this.#layout;
+    const isAlone = [...this.#code].every((file) => file === entry || file === helper);
+    const isPlain = this.#start.module === undefined && searchPath.length === 0;
+    if (!isAlone || !isPlain || STANDARD_MODULES.has(basename(entry, ".py"))) return undefined;
+
+    return new Map([...this.#code].map((file) => [toRelative(cwd, file), disk.read(file)]));
   }
 
   /** A package without a record of its installer only has its name. */
@@ -128,6 +155,9 @@ class Collector {
   }
 
   #describeNotFound(name: string): string {
+    if (this.#layout.disk.computer === undefined)
+      return `${name} isn't among the program's files. Add its .py files, or its wheel if it's pure Python.`;
+
     const folder = this.#environment && toRelative(this.#layout.cwd, this.#environment.folder);
     return folder === undefined
       ? `${name} isn't in the project, which has no virtual environment. Activate one that has it, or make one in .venv.`
@@ -224,7 +254,7 @@ class Collector {
 
     const listFiles = (path: string): readonly string[] => {
       if (!disk.isFolder(path)) return disk.isFile(path) && !COMPILED.test(path) ? [path] : [];
-      const names = listNames(path).filter(
+      const names = (disk.computer?.listNames(path) ?? []).filter(
         (name) => !name.startsWith(".") && ![...TEST_FOLDERS, "__pycache__"].includes(name),
       );
       return names.flatMap((name) => listFiles(join(path, name)));

@@ -5,8 +5,9 @@ import { shellWord } from "@quorate/core/internal";
 import { parse } from "smol-toml";
 import type { OptionSpelling } from "../../types.ts";
 import type { MissingDependency } from "../collected.ts";
-import { isInside, listAncestors, stat, toRelative } from "../disk.ts";
+import { isInside, listAncestors, toRelative } from "../disk.ts";
 import type { Layout } from "../layout.ts";
+import { stat } from "../local-files.ts";
 import { type Environment, normalizeName, parseRequirement } from "./environment.ts";
 import { findModule } from "./find-module.ts";
 

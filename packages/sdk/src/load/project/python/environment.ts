@@ -1,8 +1,9 @@
 // A project's virtual environment, as its installer recorded it.
 import { lstatSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { isInside, listAncestors, listNames, stat } from "../disk.ts";
+import { isInside, listAncestors } from "../disk.ts";
 import type { Layout } from "../layout.ts";
+import { listNames, stat } from "../local-files.ts";
 
 export type Distribution = {
   /** Normalized, such as `pyyaml`. */
@@ -42,8 +43,7 @@ export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Envi
   const folder = [...(active ? [resolve(active)] : []), ...own].find((each) => stat(join(each, "pyvenv.cfg")));
   if (folder === undefined) return undefined;
 
-  const versions = listNames(join(folder, "lib")).map((name) => join(folder, "lib", name, "site-packages"));
-  const sitePackages = versions.findLast(stat) ?? join(folder, "Lib", "site-packages");
+  const sitePackages = findSitePackages(folder);
   const names = listNames(sitePackages);
   const links = listSourceLinks(sitePackages);
   const linkedPaths = links.map((link) => findLinkRoot(sitePackages, link));
@@ -61,6 +61,16 @@ export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Envi
     outsidePaths: addedPaths.filter((path) => !isInside(top, path)),
     links,
   };
+}
+
+/** An environment that was made again with another Python keeps the old one's folder. */
+function findSitePackages(folder: string): string {
+  const version = /^version(?:_info)? *= *(\d+\.\d+)/m.exec(readText(join(folder, "pyvenv.cfg")))?.[1];
+  const names = listNames(join(folder, "lib"));
+  const own = names.filter((name) => /\d+\.\d+/.exec(name)?.[0] === version);
+
+  const found = (own.length > 0 ? own : names).map((name) => join(folder, "lib", name, "site-packages")).findLast(stat);
+  return found ?? join(folder, "Lib", "site-packages");
 }
 
 /** PEP 503. */

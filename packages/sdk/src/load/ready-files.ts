@@ -1,24 +1,24 @@
-import { basename, normalize, resolve } from "node:path";
+import { basename, normalize } from "node:path";
 import { FatalError, isSafeFileName, MAX_FILES, safeFileNames, shellWord } from "@quorate/core/internal";
 import { toPackageName } from "@quorate/core/internal/node";
-import { encodeFiles } from "../../internal/encode-files.ts";
-import { expandData, nameInPackage, parseNamedFile, readInput, requirePackageSize } from "../../load/read-files.ts";
-import { SOURCE_SPELLING } from "../../load/spelling.ts";
-import type { OptionSpelling, ProgramSource } from "../../load/types.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
+import { expandSentData, nameInPackage, parseNamedFile, readInput, requirePackageSize } from "./read-files.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import type { OptionSpelling, ProgramSource } from "./types.ts";
 
-/** A program's files, under their names in the package. */
+/** A ready program's files, under their names in the package. */
 export type ProgramFiles = {
   readonly program: string;
   readonly stdin: string | undefined;
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The names that had to change, by their names in `files`. */
   readonly givenNames: ReadonlyMap<string, string>;
-  /** The absolute paths of those that were read from disk. */
-  readonly paths: ReadonlyMap<string, string>;
+  /** One for each file of a folder that is left out. */
+  readonly notes: readonly string[];
 };
 
 /**
- * Reads a program and its data. A file is named by the last part of its path, by all of it where several share that, or
+ * Reads a ready program and its data. A file is named by the last part of its path, by all of it where several share that, or
  * as `name=path` says. A name that a package can't have becomes a similar one.
  *
  * @throws FatalError `USAGE_FILE`
@@ -28,14 +28,11 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
   const givenNames = new Map<string, string>();
-  const paths = new Map<string, string>();
   // Standard input is also a file of the package, so naming it again adds nothing.
   const isStdin = (path: string): boolean =>
     stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
-  const data = [source.data ?? []]
-    .flat()
-    .flatMap(expandData)
-    .filter((path) => !isStdin(path));
+  const { data: expanded, notes } = expandSentData([source.data ?? []].flat());
+  const data = expanded.filter((path) => !isStdin(path));
   const count = data.length + [...inMemory.keys()].filter((name) => name !== program).length;
   if (count >= MAX_FILES)
     throw new FatalError(
@@ -75,12 +72,11 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
         `Two files are called ${name}, and in a package names are unique. Give one another name: other-${name}=${path}`,
       );
     files.set(name, content);
-    if (known === undefined) paths.set(name, resolve(path));
     return name;
   };
   const programName = add(program, inMemory.get(program));
   const stdinName = stdin === undefined ? undefined : add(stdin, inMemory.get(stdin));
   for (const path of data) add(path);
   for (const [name, content] of inMemory) if (name !== program && name !== stdin) add(name, content);
-  return { program: programName, stdin: stdinName, files, givenNames, paths };
+  return { program: programName, stdin: stdinName, files, givenNames, notes };
 }

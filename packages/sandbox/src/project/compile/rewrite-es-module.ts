@@ -1,7 +1,8 @@
 // Makes a function of an ES module, in the form that the launcher's `es-modules.ts` links.
-import type { Bindings } from "@quorate/sandbox/internal/project";
+
 import type { AnyNode, ExportDefaultDeclaration, Identifier, Literal, Program } from "acorn";
 import { recursive, simple } from "acorn-walk";
+import type { Bindings } from "../types.ts";
 import type { Edits } from "./edits.ts";
 
 const DEFAULT = "__quorate_default";

@@ -1,16 +1,17 @@
-// Turns a module's source into what the launcher runs. Published rules hashes cover the result, so it never changes.
-import { extname } from "node:path";
-import { stripComments } from "@quorate/core/internal";
-import type { Bindings } from "@quorate/sandbox/internal/project";
+// Turns a module's source into what a launcher runs. Published rules hashes cover the result, so it never changes.
 import { type AnyNode, type Program, parse } from "acorn";
 import { simple } from "acorn-walk";
-import type { TsConfigJson } from "get-tsconfig";
-import { transform } from "sucrase";
+import type { Bindings } from "../types.ts";
 import { Edits } from "./edits.ts";
-import { type Kind, TYPESCRIPT } from "./resolver.ts";
 import { rewriteEsModule } from "./rewrite-es-module.ts";
 
+/** How a module is asked for. */
+export type Kind = "import" | "require";
+
+/** A module as a launcher runs it. */
 export type CompiledModule = {
+  /** The module as plain JavaScript. */
+  readonly script: string;
   readonly code: string;
   readonly bindings: Bindings | undefined;
   /** Its fixed specifiers. */
@@ -19,24 +20,26 @@ export type CompiledModule = {
 
 type Options = {
   /** From the nearest `package.json`. */
-  readonly type: string | undefined;
-  readonly typescript: TsConfigJson.CompilerOptions;
+  readonly type?: string | undefined;
+  /** Makes JavaScript of another language. */
+  readonly translate?: ((text: string, isEsModule: boolean) => string) | undefined;
 };
 
 /** Bundlers rename it. */
 const REQUIRE = /^_*require[\d$]*$/;
-const BLOCK =
-  /\b(declare\s+(?:global|module|namespace)|namespace|module)(?:\s+(?:[\w$.]+|""))?\s*\{|[{}]|\b(?:const|let|var|function|class|enum)\s/g;
 
-/** @throws SyntaxError */
-export function compileModule(file: string, source: string, options: Options): CompiledModule {
+/**
+ * Compiles a file as CommonJS or as an ES module, whichever Node takes it for.
+ *
+ * @throws SyntaxError
+ */
+export function compileModule(file: string, source: string, { type, translate }: Options = {}): CompiledModule {
   const text = source.replace(/^\ufeff/, "").replace(/^#!/, "//");
   const compileAs = (isEsModule: boolean): CompiledModule =>
-    compileJavaScript(TYPESCRIPT.test(file) ? stripTypes(text, isEsModule, options.typescript) : text, isEsModule);
+    compileJavaScript(translate?.(text, isEsModule) ?? text, isEsModule);
 
-  const ending = extname(file);
-  if (/^\.c[jt]s$/.test(ending)) return compileAs(false);
-  if (/^\.m[jt]s$/.test(ending) || (options.type === "module" && /^\.[jt]sx?$/.test(ending))) return compileAs(true);
+  if (/\.c[jt]s$/.test(file)) return compileAs(false);
+  if (/\.m[jt]s$/.test(file) || (type === "module" && /\.[jt]sx?$/.test(file))) return compileAs(true);
 
   // As in Node, a file is an ES module if it can only be one.
   try {
@@ -47,30 +50,6 @@ export function compileModule(file: string, source: string, options: Options): C
   }
 }
 
-function stripTypes(source: string, isEsModule: boolean, options: TsConfigJson.CompilerOptions): string {
-  if (hasNamespaceWithValues(source))
-    throw new SyntaxError("A namespace with values isn't supported. Compile the project, and run the JavaScript");
-
-  const { target = "esnext", useDefineForClassFields = /next|es202[2-9]|es20[3-9]/i.test(target) } = options;
-  return transform(source, {
-    transforms: isEsModule ? ["typescript"] : ["typescript", "imports"],
-    disableESTransforms: useDefineForClassFields,
-    keepUnusedImports: options.verbatimModuleSyntax === true,
-    preserveDynamicImport: true,
-  }).code;
-}
-
-/** Stripping types would drop it without a word. */
-function hasNamespaceWithValues(source: string): boolean {
-  const open: (string | undefined)[] = [];
-  for (const [token, keyword] of stripComments(source, "js", () => '""').matchAll(BLOCK)) {
-    if (token === "}") open.pop();
-    else if (token.endsWith("{")) open.push(keyword);
-    else if (open.find(Boolean)?.startsWith("declare") === false) return true;
-  }
-  return false;
-}
-
 function compileJavaScript(source: string, isEsModule: boolean): CompiledModule {
   // Node 20 spells import attributes this way.
   const text = isEsModule ? source.replaceAll(/(?<=\bfrom\s*["'][^"'\n]+["'] *)assert(?= *\{)/g, "with  ") : source;
@@ -78,10 +57,11 @@ function compileJavaScript(source: string, isEsModule: boolean): CompiledModule 
 
   const edits = new Edits(text);
   const requests = rewriteCalls(program, edits);
-  if (!isEsModule) return { code: edits.apply(), bindings: undefined, requests };
+  if (!isEsModule) return { script: source, code: edits.apply(), bindings: undefined, requests };
 
   const { code, bindings } = rewriteEsModule(program, edits);
-  return { code, bindings, requests: [...bindings.requests.map((name) => ["import", name] as const), ...requests] };
+  const imports = bindings.requests.map((name) => ["import", name] as const);
+  return { script: source, code, bindings, requests: [...imports, ...requests] };
 }
 
 /** Hands `import()` and `import.meta` to the launcher, and lists the calls that load a module by a fixed name. */
