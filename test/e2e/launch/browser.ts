@@ -113,7 +113,7 @@ export async function runPythonOnStaticHost({ anvil }: Chain, member: Party): Pr
     await page.locator("input[type=file]").first().setInputFiles(program);
     await press(page, "Run it here");
     await page.getByText("is 1594323").first().waitFor();
-    assert.deepEqual(interpreters, ["python-pandas-3.1.2", "python-3.11.2"]);
+    assert.deepEqual(interpreters, ["python-pandas-3.1.2", "python-3.13.5"]);
   }).finally(() => server.close());
 }
 

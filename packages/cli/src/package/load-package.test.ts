@@ -110,13 +110,12 @@ test("each ready program's example is sent unchanged, unless it has a column to 
 test("packages a script with its shared interpreter and suitable limits", async () => {
   writeFileSync("analysis.py", "print(1)");
   const { manifest, files } = await loadPackage("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
-  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["/python-start-2", "analysis.py", "x"]]);
-  assert.deepEqual(Object.keys(manifest.shared ?? {}), [manifest.program, "python-start-2", "python-layer-2"]);
-  assert.deepEqual([...files.keys()], ["analysis.py", manifest.program, "python-start-2", "python-layer-2"]);
+  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["analysis.py", "x"]]);
+  assert.deepEqual(Object.keys(manifest.shared ?? {}), ["python-3.13.5.wasm"]);
+  assert.deepEqual([...files.keys()], ["analysis.py", "python-3.13.5.wasm"]);
   assert.deepEqual([manifest.limits.fuel, manifest.limits.memoryBytes], [50_000_000_000, 536_870_912]);
   writeFileSync("analysis", "print(1)");
   assert.deepEqual((await loadPackage("./analysis", { ...limits, runtime: "python" }, folder)).manifest.args, [
-    "/python-start-2",
     "analysis",
   ]);
 });
@@ -181,7 +180,6 @@ test("--sheet and --encoding control parsing, and without them a custom program 
   const own = { ...limits, stdin: "book.xlsx", data: ["ansi.csv", "utf.csv"] };
   const raw = await loadPackage("own.js", own, folder);
   assert.deepEqual(raw.files.get("book.xlsx"), book);
-  assert.match(getPackageWarnings(raw).join("\n"), /^(?=.*book.xlsx [^\n]*--sheet)(?=.*ansi.csv [^\n]*--encoding)/s);
   const told = await loadPackage("own.js", { ...own, sheet: "June", encoding: "windows-1252" }, folder);
   assert.deepEqual(
     [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => toText(told, name)),

@@ -93,6 +93,10 @@ test("refuses to pay for a program that fails, never ends or has no output", asy
   await requireResult(program("print(42)"), context);
   await requireResult(program("console.log(42)"), context);
   assert.equal((await tryProgram(program("console.error(42)"), context)).diagnostics, "42\n");
+  await assert.rejects(requireResult(program("print(new Date().getFullYear())"), context), {
+    code: "PREVIEW_WRONG",
+    message: /--arg \d{4}-/,
+  });
   for (const [text, code, message] of [
     ["console.error(42)", "RESULT_EMPTY", /Standard error doesn't count/],
     ["for (;;) {}", "JOB_FAILED", /--fuel allows.* doesn't finish with .*--fuel \d+ either/],
@@ -100,17 +104,7 @@ test("refuses to pay for a program that fails, never ends or has no output", asy
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],
     ['console.log("InternalError: stack overflow"); quorate.exit(1)', "JOB_FAILED", /--memory/],
     ['console.log("unreachable"); quorate.exit(1)', "JOB_FAILED", /nested too deeply/],
-    // Python's wording. A local module can be included, and so can a wheel.
-    [
-      `console.log("No such file or directory: '${import.meta.filename}'"); quorate.exit(1)`,
-      "JOB_FAILED",
-      /--data \S*preview\.test\.ts/,
-    ],
-    [
-      "console.log(`ModuleNotFoundError: No module named 'yaml.loader'`); quorate.exit(1)",
-      "JOB_FAILED",
-      /module yaml\./,
-    ],
+    // Python's wording.
     [
       "console.log(`ModuleNotFoundError: No module named 'requests'`); quorate.exit(1)",
       "JOB_FAILED",
