@@ -37,8 +37,7 @@ async function judge(pkg: Package, known?: RunResult): Promise<string | number> 
 }
 
 async function check(program: string, code: string, more: Partial<ProgramSource> = {}): Promise<string | number> {
-  const project = /\.(cjs|py)$/.test(program);
-  return await judge(await loadProgram({ ...more, program, project, files: { ...more.files, [program]: code } }));
+  return await judge(await loadProgram({ ...more, program, files: { ...more.files, [program]: code } }));
 }
 
 const assertStop = (verdict: string | number, reason: RegExp): void => assert.match(String(verdict), reason);
@@ -110,7 +109,7 @@ test("text that isn't UTF-8 stops only a script that garbles it", async () => {
 });
 
 test("a wrong value that numpy or pandas only warn about stops", async () => {
-  const pkg = await loadProgram({ program: "a.py", project: true, files: { "a.py": "" } });
+  const pkg = await loadProgram({ program: "a.py", files: { "a.py": "" } });
   const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
   const warn = (text: string, output = "1"): Promise<string | number> =>
     judge(pkg, { kind: "ok", usage, output: Buffer.from(output), diagnostics: `/project/a.py:7: ${text}\n` });
