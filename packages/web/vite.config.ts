@@ -75,6 +75,8 @@ const config: UserConfig = defineConfig({
   resolve: {
     alias: [
       { find: /^vega-datasets\/data\//, replacement: datasets },
+      // The loader of scripts needs nothing else of Node.
+      { find: "node:path", replacement: "path-browserify" },
       { find: "@walletconnect/ethereum-provider", replacement: here("app/connection/wallet-connect-provider.ts") },
     ],
     // WalletConnect pins an older version.

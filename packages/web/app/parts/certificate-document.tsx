@@ -68,7 +68,7 @@ export function CertificateDocument({
   ];
 
   const renderRerun = (): ReactNode => {
-    if (isRunning) return <Wait>Running {shown?.manifest.program}</Wait>;
+    if (isRunning) return <Wait>Running {program && "file" in program ? program.file : shown?.manifest.program}</Wait>;
     if (again === undefined) return undefined;
     return (
       <Note tone={again.state === "passed" ? "good" : "warn"}>

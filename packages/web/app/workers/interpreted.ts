@@ -2,7 +2,8 @@ import { FatalError, type Package } from "@quorate/core";
 import { interpretedBy, loadRuntime, runtimeOf, runtimes, withInterpreter } from "@quorate/runtimes/internal";
 
 /**
- * Adds the interpreter that a package only names, or a script's default one. Each is downloaded once, from the app's host.
+ * Adds the interpreter that a package only names, or the one that a stored batch's script stands for. Each is downloaded
+ * once, from the app's host.
  *
  * @throws FatalError `RUNTIME_DAMAGED`.
  */

@@ -1,9 +1,9 @@
-import { type Manifest, utf8, withDataNote } from "@quorate/core/internal";
+import { type Manifest, programHashOf, utf8, withDataNote } from "@quorate/core/internal";
+import { programOfHash } from "@quorate/programs";
 import { withRequiredEngine } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import type { SpacedNames } from "@quorate/sdk/internal";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
-import { findProgramProblem, getEngineName } from "./files.ts";
+import { findProgramProblem, getEngineName, getOwnName, hasLauncher } from "./files.ts";
 import { getListSettings, withTableArgs } from "./fixed-list.ts";
 import { type LimitProblems, parseLimits } from "./limits.ts";
 
@@ -19,12 +19,12 @@ const MAX_ARGUMENT_LENGTH = 4_096;
 const MAX_ARGUMENTS = 256;
 
 /**
- * Builds the manifest and the files of a package from the form. `nameParts` then gives files their spaces back.
+ * Builds the manifest and the files of a package from the form.
  *
  * @param engines - The exact versions that this build can run.
  */
 export function buildParts(
-  draft: Pick<RequestDraft, "args" | "later" | "stdin" | "limits">,
+  draft: Pick<RequestDraft, "args" | "later" | "stdin" | "limits" | "source">,
   files: DraftFiles,
   engines: readonly Manifest["engine"][],
 ): BuiltParts {
@@ -61,15 +61,30 @@ export function buildParts(
     manifest: { version: 1, engine, program: program.name, args, env: {}, ...(stdin !== "" && { stdin }), limits },
     files: new Map([program, ...files.data].map(({ name, bytes }) => [name, bytes])),
   };
-  return withDataNote(withRequiredEngine(parts), files.note);
+  const isReady = draft.source === "ready" || programOfHash(programHashOf(parts)) !== undefined;
+  return isReady ? withDataNote(withRequiredEngine(parts), files.note) : toOwnParts(parts, files.data, engines);
+}
+
+/** Gives each file its own name, and the package the engine that providers are asked for. */
+function toOwnParts(
+  { manifest, files }: Parts,
+  data: DraftFiles["data"],
+  engines: readonly Manifest["engine"][],
+): Parts {
+  const names = new Map(data.map((file) => [file.name, getOwnName(file, manifest.program)]));
+  const rename = (name: string): string => names.get(name) ?? name;
+  const named = {
+    manifest: { ...manifest, ...(manifest.stdin !== undefined && { stdin: rename(manifest.stdin) }) },
+    files: new Map([...files].map(([name, bytes]) => [rename(name), bytes])),
+  };
+  if (!hasLauncher(manifest.program)) return { ...withRequiredEngine(named), isOwn: true };
+
+  const engine = engines.findLast(({ name }) => name === manifest.engine.name) ?? manifest.engine;
+  return { ...named, manifest: { ...named.manifest, engine }, isOwn: true };
 }
 
 /** Hashes the form's content, to check that the preview ran exactly what would be sent. */
-export async function getContentKey(
-  parts: Parts,
-  tasks: readonly MapTask[] = [],
-  names: SpacedNames = new Map(),
-): Promise<string> {
+export async function getContentKey(parts: Parts, tasks: readonly MapTask[] = []): Promise<string> {
   const hash = async (bytes: Uint8Array): Promise<string> => {
     const digest = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);
     return [...new Uint8Array(digest).subarray(0, 12)].join(".");
@@ -77,15 +92,10 @@ export async function getContentKey(
   const own = tasks.flatMap(({ files = {} }) => Object.entries(files as Readonly<Record<string, Uint8Array>>));
   const digests = await Promise.all([...parts.files, ...own].map(async ([name, bytes]) => [name, await hash(bytes)]));
   const all = await hash(utf8(JSON.stringify(tasks.map(({ args }) => args))));
-  const { manifest } = await applyHeader(parts);
-  return JSON.stringify([manifest, digests, ...(tasks.length === 0 ? [] : [all]), ...names]);
-}
-
-/** A saved preview may ignore its script's header, and so be from another Python. */
-async function applyHeader(parts: Parts): Promise<Parts> {
-  if (parts.manifest.engine.name === "quickjs") return parts;
-
-  // The preview and the payment need this module too, and report a failed download.
-  const module = await import("./choose-python.ts").catch(() => undefined);
-  return module?.tryPython(parts) ?? parts;
+  return JSON.stringify([
+    parts.manifest,
+    digests,
+    ...(tasks.length === 0 ? [] : [all]),
+    ...(parts.isOwn ? ["own"] : []),
+  ]);
 }

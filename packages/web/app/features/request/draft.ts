@@ -12,7 +12,7 @@ import { type Preview, readPreview, type StoredPreview } from "./preview.ts";
 export type DraftFile = {
   readonly name: string;
   readonly bytes: Uint8Array;
-  /** Its name before spaces became underscores. A program that opens it this way gets it under this name. */
+  /** Its name before other letters became underscores. The user's own program gets it under this name. */
   readonly givenName?: string;
   /** Answers to its doubts, for a table of tasks or one of two lists. */
   readonly reading?: RequestDraft["reading"];
@@ -119,7 +119,12 @@ export type DraftLink = {
 };
 
 /** What is packed. */
-export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<string, Uint8Array> };
+export type Parts = {
+  readonly manifest: Manifest;
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** Whether it's the user's own program, of which `loadParts` still has to make a package. */
+  readonly isOwn?: true;
+};
 
 /** Lines of a table, or files. */
 export type Each = "lines" | "files";
@@ -206,8 +211,8 @@ export function readDraft(stored: unknown): RequestDraft {
     return emptyDraft;
   }
 
-  const { preview: whole, tried, fileNames, python, ...draft } = stored as Partial<RequestDraft> & StoredPreview;
-  const preview = readPreview({ preview: whole, tried, fileNames, python });
+  const { preview: whole, tried, python, fileNames: _, ...draft } = stored as Partial<RequestDraft> & StoredPreview;
+  const preview = readPreview({ preview: whole, tried, python });
   return {
     ...emptyDraft,
     ...(preview && { preview }),

@@ -21,13 +21,13 @@ export function FileRow({
   return (
     <div className={styles.file}>
       {icon}
-      <code className={styles.fileName}>{file.name}</code>
+      <code className={styles.fileName}>{file.givenName ?? file.name}</code>
       <span className="soft small numeric">
         {formatBytes(file.bytes.length)}
         {note === undefined ? "" : `, ${note}`}
       </span>
       {onRemove === undefined ? undefined : (
-        <Button kind="quiet" isSmall onPress={onRemove} aria-label={`Remove ${file.name}`}>
+        <Button kind="quiet" isSmall onPress={onRemove} aria-label={`Remove ${file.givenName ?? file.name}`}>
           <Trash2 size={16} aria-hidden />
         </Button>
       )}

@@ -2,6 +2,8 @@ import { engineOf, isSpacedFileName, type Manifest, safeFileNames } from "@quora
 import { languages, runtimeOf } from "@quorate/runtimes/internal";
 import type { DraftFile, DraftFiles } from "./draft.ts";
 
+const JAVASCRIPT = /\.[cm]?[jt]s$/i;
+
 /** Tells by its name whether a file holds a table. */
 export function isTable({ name }: DraftFile): boolean {
   return /\.(csv|tsv|txt|xlsx|xlsm|ods)$/i.test(name);
@@ -9,11 +11,7 @@ export function isTable({ name }: DraftFile): boolean {
 
 /** What the editor begins with, by the name that the program gets. */
 export const BLANK_PROGRAMS = {
-  "program.py": `# /// script
-# requires-python = ">=3.13"
-# ///
-
-# What it prints is the result.
+  "program.py": `# What it prints is the result.
 import os, sys
 
 def balance(year):
@@ -42,13 +40,23 @@ export default function ({ files }) {
 
 /** The engine that runs a program, itself or its interpreter. */
 export function getEngineName(name: string): Manifest["engine"]["name"] | undefined {
-  return engineOf(runtimeOf(name)?.program ?? name);
+  return JAVASCRIPT.test(name) ? "quickjs" : engineOf(runtimeOf(name)?.program ?? name);
+}
+
+/** Whether a program is Python, JavaScript or TypeScript, which get files of any name. */
+export function hasLauncher(program: string): boolean {
+  return JAVASCRIPT.test(program) || /\.py$/i.test(program);
+}
+
+/** The name under which the user's own program finds a file. */
+export function getOwnName({ name, givenName = name }: DraftFile, program: string): string {
+  return hasLauncher(program) || isSpacedFileName(givenName) ? givenName : name;
 }
 
 /** Names the engine or interpreter. A program's imports decide which interpreter it gets. */
 export function describeEngine(name: string, files: ReadonlyMap<string, Uint8Array>): string {
   const runtime = runtimeOf(name, files);
-  // The preview names Python's version, which it may choose.
+  // The preview names Python's version, which a header may choose.
   if (runtime?.endings.includes(".py")) return runtime.title;
   if (runtime !== undefined) return `${runtime.title} ${runtime.version}`;
   return getEngineName(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
@@ -56,7 +64,7 @@ export function describeEngine(name: string, files: ReadonlyMap<string, Uint8Arr
 
 /** Whether a file name belongs to source code rather than a binary. */
 export function isSource(name: string): boolean {
-  return runtimeOf(name) !== undefined || engineOf(name) === "quickjs";
+  return runtimeOf(name) !== undefined || JAVASCRIPT.test(name);
 }
 
 const WASM_MAGIC = [0x00, 0x61, 0x73, 0x6d];
@@ -95,7 +103,7 @@ export function addFiles(
 ): { readonly files: DraftFiles; readonly notices: readonly string[] } {
   const names = safeFileNames(given.map(({ name }) => name));
   const named = given.map((file, index) => ({
-    ...(isSpacedFileName(file.name) && { givenName: file.name }),
+    ...(names[index] !== file.name && { givenName: file.name }),
     ...file,
     name: names[index] as string,
   }));
@@ -114,10 +122,10 @@ export function addFiles(
     notices: [
       ...(replacement === undefined ? [] : [`${replacement.name} was replaced with the new version.`]),
       ...(found === undefined ? named.flatMap((file) => findProgramProblem(file) ?? []) : []),
-      ...given.flatMap(({ name }, index) =>
-        name === names[index] || names[index] === found?.name || isSpacedFileName(name)
+      ...data.flatMap((file) =>
+        getOwnName(file, found?.name ?? "") === (file.givenName ?? file.name)
           ? []
-          : [`${name} is called ${names[index]} here. Your program has to open it by that name.`],
+          : [`${file.givenName} is called ${file.name} here. Your program has to open it by that name.`],
       ),
     ],
   };

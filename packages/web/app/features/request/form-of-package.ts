@@ -1,9 +1,10 @@
-import { type Package, programFileOf } from "@quorate/core/internal";
+import type { Package } from "@quorate/core";
 import { programOfHash, settingsOf } from "@quorate/programs/internal";
 import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { emptyDraft } from "./draft.ts";
 import type { Draft } from "./draft-store.ts";
 import { isSource } from "./files.ts";
+import { unpackProgram } from "./unpack-program.ts";
 
 const MIB = 1024 * 1024;
 
@@ -14,13 +15,12 @@ const MIB = 1024 * 1024;
  */
 export function restoreForm(pkg: Package, label: string = ""): Draft | undefined {
   const { manifest, files } = pkg;
-  const name = programFileOf(pkg);
-  const bytes = files.get(name);
-  if (bytes === undefined) return undefined;
+  const unpacked = unpackProgram(pkg);
+  if (unpacked === undefined) return undefined;
+
+  const { program, data, args, stdin } = unpacked;
   const identified = identifyProgram(pkg);
   const ready = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
-  // The interpreter's own arguments come before the script.
-  const args = name === manifest.program ? manifest.args : manifest.args.slice(manifest.args.indexOf(name) + 1);
   const later = ready?.options.filter(({ comesLater }) => comesLater !== undefined) ?? [];
   const isLater = (arg: string): boolean => later.some((option) => option.name in settingsOf([arg]));
   const { fuel, memoryBytes, outputBytes, wallTimeMs } = manifest.limits;
@@ -28,16 +28,14 @@ export function restoreForm(pkg: Package, label: string = ""): Draft | undefined
   // Each task of a run for files names one that no other task names.
   const inputs = new Set(tasks?.map((task) => [task.stdin, ...task.args].find((arg) => files.has(arg ?? ""))));
   const each = tasks && (inputs.size === tasks.length && !inputs.has(undefined) ? "files" : "lines");
-  const isLeftOut = (file: string): boolean =>
-    file === name || Object.hasOwn(manifest.shared ?? {}, file) || (each === "files" && inputs.has(file));
   return {
     draft: {
       ...emptyDraft,
       ...(ready === undefined
-        ? { source: isSource(name) ? "editor" : "file" }
+        ? { source: isSource(program.name) ? "editor" : "file" }
         : { source: "ready", example: `${ready.name}@${ready.version}`, columns: {} }),
       args: args.filter((arg) => !isLater(arg)).join("\n"),
-      stdin: manifest.stdin ?? "",
+      stdin,
       label,
       each,
       limits: {
@@ -47,9 +45,6 @@ export function restoreForm(pkg: Package, label: string = ""): Draft | undefined
         wallTimeS: String(Math.ceil(wallTimeMs / 1000)),
       },
     },
-    files: {
-      program: { name, bytes },
-      data: [...files].flatMap(([file, content]) => (isLeftOut(file) ? [] : [{ name: file, bytes: content }])),
-    },
+    files: { program, data: data.filter(({ name }) => each !== "files" || !inputs.has(name)) },
   };
 }

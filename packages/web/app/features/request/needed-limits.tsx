@@ -1,20 +1,21 @@
-import type { Package, RunLimits } from "@quorate/core/internal";
+import type { RunLimits } from "@quorate/core/internal";
 import { fitLimits } from "@quorate/sdk/internal";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button, ErrorNote, Wait } from "../../ui/index.ts";
 import { runInWorker } from "../../workers/run.ts";
-import { withPython } from "./choose-python.ts";
+import type { Parts } from "./draft.ts";
+import { loadParts } from "./load-parts.ts";
 
 /** Runs a program that hit a limit again with higher ones, on request, and passes on those that are enough. */
 export default function NeededLimits({
   pkg,
   onFound,
 }: {
-  readonly pkg: Package;
+  readonly pkg: Parts;
   readonly onFound: (limits: RunLimits) => void;
 }): ReactNode {
-  const [asked, setAsked] = useState<Package>();
-  const [failed, setFailed] = useState<{ readonly pkg: Package; readonly error?: unknown }>();
+  const [asked, setAsked] = useState<Parts>();
+  const [failed, setFailed] = useState<{ readonly pkg: Parts; readonly error?: unknown }>();
   const report = useRef(onFound);
   report.current = onFound;
 
@@ -22,9 +23,11 @@ export default function NeededLimits({
     if (asked !== pkg) return;
     const stop = new AbortController();
     const { signal } = stop;
-    fitLimits(withPython(pkg), pkg.manifest.limits, {
-      run: (raised, headroom) => runInWorker(raised, { signal, headroom }),
-    }).then(
+    const fit = async () =>
+      fitLimits(await loadParts(pkg), pkg.manifest.limits, {
+        run: (raised, headroom) => runInWorker(raised, { signal, headroom }),
+      });
+    fit().then(
       ({ pkg: sized, result }) => {
         if (signal.aborted) return;
         if (result.kind === "ok") report.current(sized.manifest.limits);

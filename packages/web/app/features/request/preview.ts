@@ -1,5 +1,4 @@
-// What a preview found out about one content of the form. It's one record, because a preview passes only with the file
-// names that it ran with.
+// What a preview found out about one content of the form.
 
 /** An estimate for a batch, from a sample of its tasks. */
 export type Plan = {
@@ -9,14 +8,10 @@ export type Plan = {
   readonly seconds: number;
 };
 
-/** The files that keep their spaces. */
-export type FileNames = { readonly kept: readonly string[]; readonly isGuess: boolean };
-
 /** The latest preview's findings. */
 export type Preview = {
   /** The content that they're about. */
   readonly key: string;
-  readonly fileNames?: FileNames | undefined;
   /** Whether the content passed, or is sent without that. */
   readonly tried?: "ran" | "skipped" | undefined;
   readonly plan?: Plan | undefined;
@@ -24,7 +19,6 @@ export type Preview = {
 
 /** One step of a preview, or the user's choice to do without. */
 export type PreviewEvent =
-  | { readonly type: "named"; readonly fileNames: FileNames }
   | { readonly type: "passed"; readonly plan: Plan | undefined }
   | { readonly type: "skipped"; readonly isSkipped: boolean };
 
@@ -38,8 +32,6 @@ export function updatePreview(before: Preview | undefined, key: string, event: P
   const preview = findPreview(before, key) ?? { key };
 
   switch (event.type) {
-    case "named":
-      return { ...preview, fileNames: event.fileNames };
     case "passed":
       return { ...preview, tried: "ran", plan: event.plan };
     case "skipped":
@@ -54,14 +46,12 @@ type Moved = { readonly python?: { readonly runtime?: string | undefined } | und
 export type StoredPreview = Moved & {
   readonly preview?: (Preview & Moved) | undefined;
   readonly tried?: { readonly key: string; readonly how: Preview["tried"]; readonly plan?: Plan } | undefined;
-  readonly fileNames?: (FileNames & { readonly key: string }) | undefined;
+  readonly fileNames?: unknown;
 };
 
 /** The findings that are about the content that could be paid for. */
-export function readPreview({ preview, tried, fileNames, python }: StoredPreview): Preview | undefined {
+export function readPreview({ preview, tried, python }: StoredPreview): Preview | undefined {
   if ((preview?.python ?? python)?.runtime !== undefined) return undefined;
 
-  const key = (tried ?? fileNames)?.key;
-  if (preview !== undefined || key === undefined) return preview;
-  return { key, fileNames: fileNames?.key === key ? fileNames : undefined, tried: tried?.how, plan: tried?.plan };
+  return preview ?? (tried && { key: tried.key, tried: tried.how, plan: tried.plan });
 }

@@ -8,10 +8,8 @@ import { Checkout } from "./checkout/checkout.tsx";
 import type { Order } from "./checkout/order.ts";
 import { useSubmission } from "./checkout/use-submission.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
-import { FileNameNotes } from "./file-name-notes.tsx";
 import type { Obstacle } from "./form-steps.ts";
 import { useLinkPlan } from "./link/use-link-plan.ts";
-import { listSpacedNames, nameParts } from "./name-parts.ts";
 import { findPreview, type PreviewEvent, updatePreview } from "./preview.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
@@ -37,21 +35,15 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const args = tasks === undefined ? typedArgs : tasks.args.join("\n");
   const later = ready?.isTrial ? undefined : draft.later;
   const built = useMemo(
-    () => prepared.files && buildParts({ args, later, stdin, limits }, prepared.files, engines),
-    [args, later, stdin, limits, prepared.files],
+    () => prepared.files && buildParts({ source, args, later, stdin, limits }, prepared.files, engines),
+    [source, args, later, stdin, limits, prepared.files],
   );
   const hasTasks = known.kind === "once" || known.kind === "many";
   const hasTable = draft.source !== "ready" || stored.files.data.length > 0 || ready?.program.columns.length === 0;
-  const content = built?.problems === undefined && hasTasks && hasTable ? built : undefined;
+  const parts = built?.problems === undefined && hasTasks && hasTable ? built : undefined;
 
-  const names = useMemo(() => listSpacedNames({ source, stdin }, prepared.files), [source, stdin, prepared.files]);
-  const key = useContentKey(content, tasks, names);
-  const { fileNames: found, tried, plan } = findPreview(draft.preview, key) ?? {};
-  const parts = useMemo(
-    () => content && nameParts(content, names, found, tasks?.tasks),
-    [content, names, found, tasks],
-  );
-
+  const key = useContentKey(parts, tasks);
+  const { tried, plan } = findPreview(draft.preview, key) ?? {};
   const perJob = plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
 
   const isInDoubt =
@@ -72,10 +64,10 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const record = (event: PreviewEvent): void => {
     if (key !== undefined) change({ preview: updatePreview(stored.latest().draft.preview, key, event) });
   };
-  const live = useLiveRun(waitsFor === undefined && key !== undefined ? content : undefined, tasks, names, record);
+  const live = useLiveRun(waitsFor === undefined && key !== undefined ? parts : undefined, tasks, record);
   const terms = useTerms(stored, parts);
   const paying = useSubmission();
-  const ran = content && live.getResult(content);
+  const ran = parts && live.getResult(parts);
   const linked = useLinkPlan(draft.link, { parts, key, output: ran?.kind === "ok" ? ran.output : undefined });
   const hasProgram = stored.files.program !== undefined;
 
@@ -100,12 +92,11 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     linked,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: plan?.seconds },
     obstacle: getObstacle(),
-    live: { ...live, getResult: (wanted) => (wanted === parts ? content && live.getResult(content) : undefined) },
+    live,
     tried,
     setSkipped: (isSkipped) => record({ type: "skipped", isSkipped }),
     paying,
   };
-  const areNamesGuessed = found?.isGuess ?? tried !== undefined;
   const isEditing = draft.source === "editor";
   const preview = hasProgram && (
     <ResultPane
@@ -136,7 +127,6 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
           preview={isEditing && preview}
         />
         {!isEditing && preview}
-        {areNamesGuessed && parts !== undefined ? <FileNameNotes parts={parts} names={names} /> : undefined}
         {hasProgram && terms !== undefined ? (
           <Advanced key={terms.context.token} order={order} terms={terms} />
         ) : undefined}

@@ -115,7 +115,7 @@ export function ResultPane({
                 </p>
               ) : undefined}
               <Suspense>
-                <ScriptNotes parts={parts} run={state.kind === "done" ? state.run : undefined} />
+                <ScriptNotes parts={parts} done={state.kind === "done" ? state : undefined} />
               </Suspense>
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {renderResult()}

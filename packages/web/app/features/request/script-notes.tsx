@@ -1,24 +1,27 @@
-import { programHashOf } from "@quorate/core/internal";
+import { type Package, programHashOf } from "@quorate/core/internal";
 import { findSettingWarnings, programOfHash } from "@quorate/programs/internal";
 import { describeVersions, explainScriptError } from "@quorate/runtimes/internal";
-import { type ReactNode, useMemo } from "react";
+import { type ReactNode, useEffect, useMemo, useState } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
-import { tryPython } from "./choose-python.ts";
 import type { Parts } from "./draft.ts";
+import { loadParts } from "./load-parts.ts";
 import styles from "./request.module.css";
 
 /** A script's versions, and what to know about its settings or its failure. */
 export default function ScriptNotes({
   parts,
-  run,
+  done,
 }: {
   readonly parts: Parts;
-  readonly run: TriedRun | undefined;
+  readonly done: { readonly run: TriedRun; readonly warning?: string | undefined } | undefined;
 }): ReactNode {
-  const pkg = useMemo(() => tryPython(parts), [parts]);
+  const pkg = usePackage(parts);
   const versions = useMemo(() => pkg && describeVersions(pkg), [pkg]);
-  const warnings = useMemo(() => (pkg ? [findReadyWarnings(pkg), findRunWarnings(pkg, run)].flat() : []), [pkg, run]);
+  const warnings = useMemo(
+    () => (pkg ? [findReadyWarnings(pkg), findRunWarnings(pkg, done?.run), done?.warning ?? []].flat() : []),
+    [pkg, done],
+  );
 
   return (
     <>
@@ -30,6 +33,20 @@ export default function ScriptNotes({
       ))}
     </>
   );
+}
+
+/** Undefined while it loads, and for a program that can't be loaded. Its preview says why. */
+function usePackage(parts: Parts): Package | undefined {
+  const [loaded, setLoaded] = useState<{ readonly parts: Parts; readonly pkg?: Package }>();
+  useEffect(() => {
+    let isHere = true;
+    const show = (pkg?: Package): void => void (isHere && setLoaded({ parts, ...(pkg && { pkg }) }));
+    loadParts(parts).then(show, () => show());
+    return () => {
+      isHere = false;
+    };
+  }, [parts]);
+  return loaded?.parts === parts ? loaded.pkg : undefined;
 }
 
 function findReadyWarnings(parts: Parts): readonly string[] {

@@ -1,15 +1,7 @@
-import { ReportCode } from "@quorate/core/internal";
+import { FailureCause, isQuorateError, ReportCode } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import {
-  buildTrialPackage,
-  checkPreview,
-  fitTasks,
-  readTrialResults,
-  renameFiles,
-  type SpacedNames,
-  sampleTasks,
-} from "@quorate/sdk/internal";
+import { buildTrialPackage, checkPreview, fitTasks, readTrialResults, sampleTasks } from "@quorate/sdk/internal";
 import type { Tasks, TriedTask } from "@quorate/sdk/internal/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { runInWorker, type TriedRun } from "../../workers/run.ts";
@@ -23,6 +15,8 @@ export type LiveRun =
   | {
       readonly kind: "done";
       readonly run: TriedRun;
+      /** What the run lacked. */
+      readonly warning?: string | undefined;
       /** Some of many tasks. */
       readonly tried?: readonly TriedTask[] | undefined;
     };
@@ -39,7 +33,6 @@ const PAUSE_MS = 400;
 export function useLiveRun(
   parts: Parts | undefined,
   tasks: Tasks | undefined,
-  names: SpacedNames,
   onEvent: (event: PreviewEvent) => void,
 ): {
   readonly state: LiveRun;
@@ -76,26 +69,19 @@ export function useLiveRun(
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
       const onStart = (): void => show({ kind: "running" });
-      const { withPython } = await import("./choose-python.ts");
-      const run = (pkg: Parts): Promise<RunResult> => runInWorker(pkg, { signal, onStart });
-      let named = withPython(parts);
-      if (names.size > 0) {
-        const { chooseFileNames } = await import("./choose-file-names.ts");
-        const { kept, isGuess } = await chooseFileNames(named, names, run, tasks?.tasks ?? []);
-        signal.throwIfAborted();
-        report.current({ type: "named", fileNames: { kept: [...kept.keys()], isGuess } });
-        named = renameFiles(named, kept);
-      }
-
-      const pkg = some === undefined ? named : buildTrialPackage(named, some);
-      const result = await run(pkg);
-      await checkPreview({ pkg, result }, { run: (again, options) => runInWorker(again, { ...options, signal }) });
+      const { loadParts } = await import("./load-parts.ts");
+      const loaded = await loadParts(parts);
+      const pkg = some === undefined ? loaded : buildTrialPackage(loaded, some);
+      const { result, warning } = await checkPreview(
+        { pkg, result: await runInWorker(pkg, { signal, onStart }) },
+        { run: (again, options) => runInWorker(again, { ...options, signal }) },
+      );
       signal.throwIfAborted();
 
       const isOutOfTime = result.kind === "report" && result.code === ReportCode.WallTime;
       const ended: TriedRun = isOutOfTime ? { kind: "out-of-time" } : result;
       const tried = numbers !== undefined && ended.kind === "ok" ? readTrialResults(ended, numbers) : undefined;
-      show({ kind: "done", run: ended, tried });
+      show({ kind: "done", run: ended, tried, warning });
       if (
         stopper.current !== controller ||
         ended.kind !== "ok" ||
@@ -107,9 +93,9 @@ export function useLiveRun(
       const sample = { tried: numbers?.length ?? 1, usage: ended.usage };
       report.current({ type: "passed", plan: tasks && fitTasks({ ...parts, tasks: tasks.tasks }, sample) });
     } catch (error) {
-      show(signal.aborted ? { kind: "done", run: { kind: "stopped" } } : { kind: "failed", error });
+      show(signal.aborted ? { kind: "done", run: { kind: "stopped" } } : toFailure(error));
     }
-  }, [parts, tasks, names]);
+  }, [parts, tasks]);
 
   useEffect(() => {
     if (!isAutomatic || isShown) return;
@@ -130,4 +116,13 @@ export function useLiveRun(
       return ended.kind === "ok" && ended.output.length > 0 ? ended : undefined;
     },
   };
+}
+
+/** While somebody types, a syntax error is as ordinary as any other that the program has. */
+function toFailure(error: unknown): LiveRun {
+  if (!isQuorateError(error, "PROGRAM_UNUSABLE")) return { kind: "failed", error };
+
+  const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+  const diagnostics = String(error.details?.reason);
+  return { kind: "done", run: { kind: "failed", cause: FailureCause.NonZeroExit, exitCode: 1, usage, diagnostics } };
 }

@@ -61,7 +61,10 @@ class Collector {
     const { entry, cwd, data, folders } = this.#layout;
     this.#addAll([entry], true);
     const { error } = this.#modules.get(entry) as Module;
-    if (error !== undefined) throw new FatalError("PROGRAM_UNUSABLE", `${error}. Nothing was requested or paid.`);
+    if (error !== undefined)
+      throw new FatalError("PROGRAM_UNUSABLE", `${error}. Nothing was requested or paid.`, {
+        details: { reason: error },
+      });
 
     // The program may catch such an error, and go on without the module.
     const warnings = [...this.#modules].flatMap(([file, module]) =>

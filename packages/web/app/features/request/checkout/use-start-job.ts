@@ -32,9 +32,9 @@ export function useStartJob({ stored, ready, linked, live, tried }: Order): Star
     const startedAt = Date.now();
     try {
       const { startRun } = await import("../workflow.ts");
-      const { withPython } = await import("../choose-python.ts");
+      const { loadParts } = await import("../load-parts.ts");
       const { attempts } = await startRun(client, {
-        package: withPython(parts),
+        package: await loadParts(parts),
         options,
         secondPanel,
         maxTotal,

@@ -4,10 +4,8 @@ import type { ReactNode } from "react";
 import type { Hex } from "viem";
 import { Card, Note, Wait } from "../../../ui/index.ts";
 import { run } from "../../../workers/run.ts";
-import { buildParts, getContentKey } from "../build-parts.ts";
+import { buildParts } from "../build-parts.ts";
 import { Logs } from "../logs.tsx";
-import { listSpacedNames, nameParts } from "../name-parts.ts";
-import { findPreview } from "../preview.ts";
 import { prepareFiles } from "../table/prepare.ts";
 import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
@@ -29,13 +27,8 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       const built = buildParts(draft, files, engines);
       if (built.problems !== undefined) return null;
 
-      const names = listSpacedNames(draft, files);
-      const key = await getContentKey(built, [], names);
-      const preview = findPreview(draft.preview, key);
-      const parts = nameParts(built, names, preview?.fileNames);
-
-      const { withPython } = await import("../choose-python.ts");
-      const ended = await run(withPython(parts), signal);
+      const { loadParts } = await import("../load-parts.ts");
+      const ended = await run(await loadParts(built), signal);
       return ended.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });

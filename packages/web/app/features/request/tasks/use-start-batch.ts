@@ -1,4 +1,3 @@
-import { programFileOf } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
@@ -11,6 +10,7 @@ import { showPurchase } from "../checkout/use-submission.ts";
 import type { Parts } from "../draft.ts";
 import { deleteDraft } from "../draft-store.ts";
 import type { Quote } from "../terms/quote.ts";
+import { unpackProgram } from "../unpack-program.ts";
 import { useNeedsPayingAccount } from "./paying.ts";
 
 type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
@@ -22,8 +22,8 @@ export function useStartBatch({ stored: { draft, files } }: Order): StartBatch {
   const needsPayingAccount = useNeedsPayingAccount();
   return async (owner, parts, { tasks: { rows, tasks }, perJob }, quote) => {
     const id = crypto.randomUUID();
-    const { withPython } = await import("../choose-python.ts");
-    const work = { ...withPython(parts), rows, tasks };
+    const { loadParts } = await import("../load-parts.ts");
+    const work = { ...(await loadParts(parts)), rows, tasks };
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
     const createPayer = async (): Promise<Hex | undefined> => {
       if (!needsPayingAccount(quote.jobs)) return undefined;
@@ -67,7 +67,7 @@ async function isAgain(again: TaskRun["again"], { rows, ...pkg }: Omit<TaskWork,
   const listColumns = ([row = {}]: TaskWork["rows"]): string => Object.keys(row).join();
   return (
     before !== undefined &&
-    programFileOf(before) === programFileOf(pkg) &&
+    unpackProgram(before)?.program.name === unpackProgram(pkg)?.program.name &&
     listColumns(before.rows) === listColumns(rows) &&
     again?.numbers.length === rows.length
   );

@@ -1,2 +1,0 @@
-// Few forms need this, so it loads on demand.
-export { chooseFileNames } from "@quorate/sdk/internal";
