@@ -14,7 +14,7 @@ import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { loadPackage } from "../package/load-package.ts";
-import { getPackageWarnings, type PackageOptions } from "../package/package-options.ts";
+import type { PackageOptions } from "../package/package-options.ts";
 import { checkStartup, reportVersions, tryProgram } from "../package/preview.ts";
 import { decodeResult, type InputOptions, parseInput } from "./abi-options.ts";
 import { requireJobOrders } from "./job-orders.ts";
@@ -89,7 +89,7 @@ async function loadOrderProgram(
   const chosen = omitUndefined({ runtime, data, arg, env, wallTime, memory, fuel, output });
   const pkg = await loadPackage(path, chosen, context.home);
   if (pkg.sends !== undefined) context.output.step(pkg.sends);
-  for (const text of getPackageWarnings(pkg)) context.output.warn(text);
+  for (const text of pkg.notes ?? []) context.output.warn(text);
   reportVersions({ pkg }, context.output);
 
   const { manifest, files } = pkg;

@@ -9,7 +9,6 @@ import { withDrawnSeed } from "@quorate/sdk/internal/node";
 import { assertCode } from "@quorate/testkit";
 import { readTasks } from "../job/map/tasks.ts";
 import { loadPackage, rejectFixedSeed } from "./load-package.ts";
-import { getPackageWarnings } from "./package-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate ready "));
 const here = process.cwd();
@@ -185,7 +184,7 @@ test("--sheet and --encoding control parsing, and without them a custom program 
     [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => toText(told, name)),
     ["name\nBela\n", "Jörg;1,5 €\r\n", "Jörg"],
   );
-  assert.equal(getPackageWarnings(told).length, 2);
+  assert.equal((told.notes ?? []).length, 2);
   for (const wrong of [{ delimiter: ";" }, { encoding: "klingon" }])
     await assertCode(loadPackage("own.js", { ...own, ...wrong }, folder), "USAGE_FILE");
 });

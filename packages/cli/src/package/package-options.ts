@@ -1,5 +1,5 @@
 import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES } from "@quorate/core/internal";
-import type { LoadedProgram, OptionSpelling, ProgramSource } from "@quorate/sdk/internal/node";
+import type { OptionSpelling, ProgramSource } from "@quorate/sdk/internal/node";
 import { toFlag } from "@quorate/tables/internal";
 import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
 
@@ -31,11 +31,6 @@ export const FLAG_SPELLING: OptionSpelling = {
   },
   answer: toFlag,
 };
-
-/** Warnings to show before a package runs. */
-export function getPackageWarnings(pkg: LoadedProgram): readonly string[] {
-  return pkg.notes ?? [];
-}
 
 /**
  * Parses the flags of a package.

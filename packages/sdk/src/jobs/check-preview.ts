@@ -1,5 +1,5 @@
 import type { FittedRun } from "./fit-limits.ts";
-import { checkProjectRun } from "./project-check.ts";
+import { findDoubts, withDoubts } from "./project-check.ts";
 import type { CheckResultOptions } from "./wrong-results/check-result.ts";
 
 /**
@@ -9,10 +9,11 @@ import type { CheckResultOptions } from "./wrong-results/check-result.ts";
  * @throws FatalError `PROJECT_INCOMPLETE`, `PREVIEW_WRONG`
  */
 export async function checkPreview(fitted: FittedRun, options: CheckResultOptions): Promise<FittedRun> {
-  const checked = checkProjectRun(fitted);
+  const checked = findDoubts(fitted);
 
   // Like the engine, apps that never preview don't load it.
-  const { checkResult } = await import("./wrong-results/check-result.ts");
+  const { checkResult, settleDoubts } = await import("./wrong-results/check-result.ts");
+  const doubts = await settleDoubts(checked, options.run);
   await checkResult(checked, options);
-  return checked;
+  return withDoubts({ ...checked, doubts });
 }

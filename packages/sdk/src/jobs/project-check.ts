@@ -2,7 +2,18 @@
 import type { Package } from "@quorate/core";
 import type { FittedRun } from "./fit-limits.ts";
 
-type Check = (run: FittedRun) => FittedRun;
+/** Something that a run lacked, and that only another run can show to matter. */
+export type Doubt = {
+  /** The package with it, for this computer alone. */
+  readonly supply: (pkg: Package) => Package;
+  /** What is lacking, and what to do. */
+  readonly message: string;
+};
+
+/** A run with its project's warnings. */
+export type CheckedRun = FittedRun & { readonly doubts?: readonly Doubt[] | undefined };
+
+type Check = (run: FittedRun) => CheckedRun;
 
 /** The warning for a project that no local run has checked. */
 export const NOT_CHECKED: string =
@@ -17,14 +28,26 @@ export function carryProjectCheck(program: Uint8Array, check: Check): void {
 }
 
 /**
- * Adds a project's warnings to its run, and returns any other run as it is.
+ * Adds a project's warnings and doubts to its run, and returns any other run as it is.
  *
  * @throws FatalError `PROJECT_INCOMPLETE` if the program looked for a file that isn't sent.
  */
-export function checkProjectRun(run: FittedRun): FittedRun {
-  return findCheck(run.pkg)?.(run) ?? run;
+export function findDoubts(run: FittedRun): CheckedRun {
+  const check = [...run.pkg.files.values()].map((bytes) => checks.get(bytes)).find((each) => each !== undefined);
+  return check?.(run) ?? run;
 }
 
-function findCheck({ files }: Package): Check | undefined {
-  return [...files.values()].map((bytes) => checks.get(bytes)).find((check) => check !== undefined);
+/** Makes warnings of the doubts that no run has settled. */
+export function withDoubts({ doubts = [], ...run }: CheckedRun): FittedRun {
+  if (doubts.length === 0) return run;
+  return { ...run, warning: [run.warning ?? [], doubts.map(({ message }) => message)].flat().join("\n") };
+}
+
+/**
+ * Checks a run after which nothing runs again.
+ *
+ * @throws FatalError `PROJECT_INCOMPLETE`
+ */
+export function checkProjectRun(run: FittedRun): FittedRun {
+  return withDoubts(findDoubts(run));
 }

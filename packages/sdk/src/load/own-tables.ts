@@ -11,7 +11,10 @@ import {
 } from "@quorate/tables/internal";
 import { resolveAmbiguities } from "./table-ambiguities.ts";
 import type { FileReport, LoadContext, LoadedProgram } from "./types.ts";
-import { TEXT, WORKBOOK } from "./warnings.ts";
+
+/** Extensions of files that programs read as text. */
+const TEXT = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
+const WORKBOOK = /\.(xlsx|ods)$/i;
 
 /**
  * Converts a custom program's data on request: a workbook's sheet to CSV, or text to UTF-8. Other files are unchanged.

@@ -12,7 +12,6 @@ import { withoutTableOptions } from "../../input/table-options.ts";
 import { createAsk, reportTables } from "../../input/table-prompts.ts";
 import { parsePercent } from "../../input/units.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
-import { getPackageWarnings } from "../../package/package-options.ts";
 import { findProject } from "../../package/project.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { lockFolder } from "../../state/locks.ts";
@@ -144,7 +143,7 @@ async function loadWork(
   const inputs = toInputs([...pkg.paths, options.each, ...(options.eachFile ?? [])]);
   requireNoInputIn(options.out, WRITTEN, inputs);
 
-  for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
+  for (const text of [...checkTaskTables(pkg, work.tasks, options), ...(pkg.notes ?? [])]) output.warn(text);
   return { work, pkg, programId };
 }
 

@@ -9,7 +9,7 @@ import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
-import { FLAG_SPELLING, getPackageWarnings } from "../../package/package-options.ts";
+import { FLAG_SPELLING } from "../../package/package-options.ts";
 import {
   checkStartup,
   getShortResult,
@@ -116,7 +116,7 @@ async function showPreview(context: Context, job: LoadedJob, pkg: Package, fit: 
 }
 
 function findWarnings(pkg: LoadedPackage, options: RequestOptions): readonly string[] {
-  const warnings = [...getPackageWarnings(pkg), ...typedSeedWarnings(pkg)];
+  const warnings = [...(pkg.notes ?? []), ...typedSeedWarnings(pkg)];
 
   const identified = identifyProgram(pkg);
   if (identified.kind === "ready" && identified.name === "reward-root") warnings.push(ROOT_ONLY);

@@ -4,7 +4,6 @@ import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { ProgramOptions } from "../../package/load-package.ts";
-import { getPackageWarnings } from "../../package/package-options.ts";
 import { sizeProgram } from "../../package/preview.ts";
 import { findLinkSource } from "../link/link-source.ts";
 import { typedSeedWarnings } from "../request/typed-seed.ts";
@@ -31,7 +30,7 @@ export async function previewJob(
   const destination = { ...typed, inputs: toInputs([argument, ...pkg.paths]) };
   requireDestination(destination);
   await link?.requireRules(pkg);
-  for (const text of [...getPackageWarnings(pkg), ...typedSeedWarnings(pkg)]) out.warn(text);
+  for (const text of [...(pkg.notes ?? []), ...typedSeedWarnings(pkg)]) out.warn(text);
   if (pkg.isRehearsal) {
     out.warn("This preview's winners don't count. The real seed comes after the list is locked.");
   }

@@ -3,6 +3,7 @@
 import { type Clock, FailureCause, FatalError, systemClock } from "@quorate/core/internal";
 import { SOURCE_SPELLING } from "../../load/spelling.ts";
 import { type FittedRun, getTopStep } from "../fit-limits.ts";
+import type { CheckedRun, Doubt } from "../project-check.ts";
 import { compareRuns } from "./compare-runs.ts";
 import { findEncodingFault } from "./encodings.ts";
 import { findFolderFault, findLocaleFault } from "./environment.ts";
@@ -42,6 +43,27 @@ export async function checkResult(
   throw new FatalError("PREVIEW_WRONG", `${fault.message} This call paid nothing.`, {
     details: { cause: fault.cause },
   });
+}
+
+/**
+ * Runs a program again with what it lacked, and returns the doubts that remain.
+ *
+ * @throws FatalError `PROJECT_INCOMPLETE` if that changes its result.
+ */
+export async function settleDoubts({ pkg, result, doubts = [] }: CheckedRun, run: Rerun): Promise<readonly Doubt[]> {
+  if (result.kind !== "ok") return doubts;
+
+  const open: Doubt[] = [];
+  for (const doubt of doubts) {
+    const supplied = await run(doubt.supply(pkg), {});
+    if (supplied.kind === "report") open.push(doubt);
+    else if ((await compareRuns(result, supplied)) !== undefined)
+      throw new FatalError(
+        "PROJECT_INCOMPLETE",
+        `${doubt.message}\nIts result depends on that. Nothing was requested or paid.`,
+      );
+  }
+  return open;
 }
 
 async function findScriptFault(suspect: Suspect): Promise<Fault | undefined> {

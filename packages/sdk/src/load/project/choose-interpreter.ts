@@ -46,7 +46,32 @@ export async function chooseInterpreter(
   if (found === undefined) throw refuse(runtimes, source, spelling);
 
   const runtime = isNamedOnly ? { ...found, contents: new Map() } : await runtimes.loadRuntime(found.name, cache);
-  return { runtime, apply: (pkg) => runtimes.interpretedBy(runtime, pkg) };
+  const apply = (pkg: Package): Package => {
+    const interpreted = runtimes.interpretedBy(runtime, pkg);
+    if (!/\d/.test(stated ?? ""))
+      requireSameVersions(runtimes.describeVersions(interpreted) ?? "", collected, spelling);
+    return interpreted;
+  };
+  return { runtime, apply };
+}
+
+/** Another major version of numpy or pandas can give another result without an error. */
+function requireSameVersions(
+  versions: string,
+  { libraries = [], installedVersions }: CollectedProject,
+  spelling: OptionSpelling,
+): void {
+  for (const [sandbox, name = "", major] of versions.matchAll(/(numpy|pandas) (\d+)[\d.]*/g)) {
+    const installed = libraries.includes(name) ? installedVersions?.get(name) : undefined;
+    if (installed === undefined || installed.split(".")[0] === major) continue;
+
+    const choices = ["python-3.13", "python-3.11"].map((runtime) => spelling.option("runtime", runtime));
+    throw new FatalError(
+      "USAGE_RUNTIME",
+      `The project has ${name} ${installed}, but the program would get ${sandbox}, which can give another result. ` +
+        `Choose ${choices[0]}, or ${choices[1]} for numpy 1 and pandas 1, and compare the result with your own.`,
+    );
+  }
 }
 
 function choosePython(

@@ -24,6 +24,8 @@ export type Collected = {
   readonly dataCopies?: ReadonlyMap<string, string>;
   /** The script and its ABI helper by their names in a package, if they're all of the code and can run as files. */
   readonly oneFile?: ReadonlyMap<string, Uint8Array> | undefined;
+  /** Which of numpy and pandas its own code uses. */
+  readonly libraries?: readonly string[];
   /** Whether it needs the larger Python. */
   readonly needsPandas?: boolean;
   /** Whether it runs as a package's module only because of an `__init__.py`. */

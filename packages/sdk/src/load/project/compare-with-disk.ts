@@ -7,6 +7,7 @@ import type { OptionSpelling } from "../types.ts";
 import type { Findings, SeenRun } from "./check-run.ts";
 import type { CollectedProject } from "./collect-project.ts";
 import { describeGap, describeStops, formatNames, isStop } from "./describe-gaps.ts";
+import { findFileDoubts, findShellDoubts, isDoubtful } from "./find-doubts.ts";
 import { findGaps } from "./find-gaps.ts";
 import { findMisplaced } from "./find-misplaced.ts";
 import type { Layout } from "./layout.ts";
@@ -28,14 +29,19 @@ export function compareWithDisk(seen: SeenRun, project: CollectedProject, { spel
     ...findMisplaced(layout, sent, { events, opened, errors }),
   ];
 
+  // SQL lists its folder to make tables, and names one that is missing.
+  const doubtful = gaps.filter((gap) => isDoubtful(gap, layout));
+  const lacked = seen.pkg.manifest.program.startsWith("sqlite-") ? [] : findFileDoubts(doubtful, layout, spelling);
+
   const stops = gaps.filter(isStop);
   // As a script, it might look for other files.
   const hints = gaps.filter(({ kind }) => kind === "asScript").flatMap((gap) => describeGap(gap, errors, spelling));
   return {
     stops: stops.length === 0 ? [] : [...hints, ...describeStops(stops, spelling)],
     files: stops.flatMap(({ kind, path }) => (kind === "unsent" ? path : [])),
+    doubts: [...lacked, ...findShellDoubts(project, seen.pkg, spelling)],
     warnings: [
-      ...gaps.flatMap((gap) => describeGap(gap, errors, spelling)),
+      ...gaps.flatMap((gap) => (doubtful.includes(gap) || isStop(gap) ? [] : describeGap(gap, errors, spelling))),
       ...describeOtherTasks(layout, sent, tasks, { events, opened }),
     ],
   };

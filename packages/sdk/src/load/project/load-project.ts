@@ -22,8 +22,7 @@ export type LoadedProject = LoadedProgram & { readonly collected?: CollectedProj
  */
 export async function loadProject(source: ProgramSource, context: LoadContext): Promise<LoadedProject> {
   const { spelling, tasks, preview } = context;
-  const isBatch = tasks !== undefined;
-  const options = { spelling, isBatch, cache: cacheFolder() };
+  const options = { spelling, cache: cacheFolder() };
   if (source.localFiles === false) return await convertTables(await packGivenFiles(source, options), source, context);
 
   const collected = await collectProject(readLayout(source, context), spelling);
@@ -34,9 +33,9 @@ export async function loadProject(source: ProgramSource, context: LoadContext): 
   const isListed = source.project === true || hasUnnamedCode(collected);
   const unchecked = isListed ? NOT_CHECKED : undefined;
   const compare = (seen: SeenRun): Findings => compareWithDisk(seen, collected, { spelling, tasks });
-  carryProjectCheck(program, (run) => checkRun(run, collected, { isBatch, unchecked, compare }));
+  carryProjectCheck(program, (run) => checkRun(run, collected, { unchecked, compare }));
 
-  const warnings = await findProjectWarnings(pkg, collected, source, context);
+  const warnings = findProjectWarnings(collected, source, context);
   const notes = preview === false && unchecked !== undefined ? [...warnings, unchecked] : warnings;
   return {
     ...(await convertTables({ ...pkg, notes }, source, context)),

@@ -12,8 +12,6 @@ import { packProject } from "./pack-project.ts";
 /** Options of {@link packGivenFiles}. */
 export type PackGivenFilesOptions = {
   readonly spelling: OptionSpelling;
-  /** Whether its local runs are trials of tasks. */
-  readonly isBatch?: boolean | undefined;
   /** Where unpacked interpreters are kept. */
   readonly cache?: string | undefined;
   /** Whether the package only names its interpreter, for a worker to add. */
@@ -30,11 +28,11 @@ export async function packGivenFiles(
   source: ProgramSource,
   options: PackGivenFilesOptions,
 ): Promise<Package & { readonly notes: readonly string[] }> {
-  const { spelling, isBatch = false } = options;
+  const { spelling } = options;
   const collected = await collectProject(giveLayout(source, findLanguage(source)), spelling);
   const interpreter = await chooseInterpreter(collected, source, options);
   const { pkg, program } = packProject(collected, source, { interpreter, spelling });
 
-  carryProjectCheck(program, (run) => checkRun(run, collected, { isBatch }));
+  carryProjectCheck(program, (run) => checkRun(run, collected));
   return { ...pkg, notes: collected.warnings };
 }

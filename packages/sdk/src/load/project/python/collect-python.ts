@@ -56,7 +56,7 @@ class Collector {
   readonly #packages = new Set<string>();
   readonly #distributions = new Set<Distribution>();
   readonly #notFound = new Set<string>();
-  #needsPandas = false;
+  readonly #libraries = new Set<string>();
 
   constructor(layout: Layout, environment: Environment | undefined, start: Start) {
     this.#layout = layout;
@@ -73,7 +73,7 @@ class Collector {
     for (const file of data) if (CODE.test(file)) this.#addOwn(file, "data");
 
     const mentionsExtras = [...this.#code].some((file) => /excel|markdown/i.test(disk.readText(file) as string));
-    if (this.#needsPandas && mentionsExtras) for (const name of PANDAS_EXTRAS) this.#addInstalled(name);
+    if (this.#libraries.size > 0 && mentionsExtras) for (const name of PANDAS_EXTRAS) this.#addInstalled(name);
 
     // A package may ask for its own version.
     const { distributions = [], editablePaths = [] } = this.#environment ?? {};
@@ -113,7 +113,8 @@ class Collector {
       mayBeScript,
       oneFile: installed.length + wheels.length === 0 ? this.#listOneFile() : undefined,
       mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
-      needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
+      libraries: [...this.#libraries],
+      needsPandas: this.#libraries.size > 0 || installed.some((file) => this.#importsSandboxModule(file)),
       installedVersions: new Map(distributions.map(({ name, version }) => [name, version])),
       plugins: this.#listPlugins([...own, ...installed]),
     };
@@ -220,7 +221,7 @@ class Collector {
     if (level > 0) return toFiles(find(listAncestors(dirname(from)).slice(level - 1, level)));
 
     const [name = ""] = parts;
-    if (SANDBOX_MODULES.includes(name)) this.#needsPandas ||= importer !== "dependency";
+    if (SANDBOX_MODULES.includes(name) && importer !== "dependency") this.#libraries.add("numpy").add(name);
     const isKeccak =
       KECCAK.test(module) || (names.length > 0 && names.every((each) => KECCAK.test(`${module}.${each}`)));
     if (SANDBOX_MODULES.includes(name) || BUILT_IN_MODULES.has(name)) return [];

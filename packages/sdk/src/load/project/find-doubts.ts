@@ -1,0 +1,126 @@
+// What a program would get in the caller's shell, and may or may not need. A second local run with it decides.
+import { closeSync, openSync, readSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { isSafeFileName, MAX_FILES, type Package, utf8 } from "@quorate/core/internal";
+import { encodeName } from "@quorate/sandbox/internal/project";
+import type { Doubt } from "../../jobs/project-check.ts";
+import { isHidden, isSecretFile } from "../secrets.ts";
+import { spellData } from "../spell-data.ts";
+import type { OptionSpelling } from "../types.ts";
+import type { CollectedProject } from "./collect-project.ts";
+import { formatNames } from "./describe-gaps.ts";
+import { isInside, toRelative } from "./disk.ts";
+import type { Gap } from "./find-gaps.ts";
+import type { Layout } from "./layout.ts";
+import { listNames, stat } from "./local-files.ts";
+import { toPackagePath } from "./package-path.ts";
+
+const VARIABLE = /\b(?:environ(?:\.get)?|getenv|process\.env)(?:\.|[[(]\s*["'`])([A-Za-z_]\w*)/g;
+/** These describe this computer, which no job has. */
+const PLACES = ["HOME", "PATH", "PWD", "TMPDIR"];
+const STANDARD_INPUT =
+  /\b(sys|process)\.stdin\b|(?<![.\w])input\(|\breadFileSync\(\s*0\b|\/dev\/stdin|\binput\.(text|bytes)\(/;
+/** A file's start is enough to show whether a program reads it. */
+const SAMPLE_BYTES = 131_072;
+const MAX_SAMPLES = 200;
+
+/** Whether a gap is a folder that the program listed, or a hidden file, inside the project. */
+export function isDoubtful({ kind, path }: Gap, { top }: Layout): boolean {
+  return (kind === "listed" || (kind === "unsent" && isHidden(path))) && isInside(top, resolve(path));
+}
+
+/** @param gaps Those that are {@link isDoubtful}. */
+export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: OptionSpelling): readonly Doubt[] {
+  const isOrdinary = (path: string): boolean => !isHidden(basename(path)) && !isSecretFile(basename(path), path);
+  const listed = gaps.flatMap(({ path, names = [] }) => names.map((name) => join(path, name))).filter(isOrdinary);
+  const hidden = gaps.flatMap(({ kind, path }) => (kind === "unsent" ? path : []));
+
+  const doubts = [
+    {
+      paths: listed,
+      message:
+        `The program lists a folder, where it doesn't find ${formatNames(listed)}. ` +
+        `Send what it should read, as with ${spellData(listed[0] ?? "", spelling)}, and move the rest away.`,
+    },
+    {
+      paths: hidden,
+      message:
+        `The program looks for ${formatNames(hidden)}, which is hidden, and so wasn't sent. ` +
+        `Providers can read all that they get, so pass only what is no secret, with ${spelling.option("env")} or ${spelling.option("args")}.`,
+    },
+  ];
+  return doubts.flatMap(({ paths, message }) =>
+    paths.length === 0 ? [] : { message, supply: (pkg: Package) => withSamples(pkg, paths, layout) },
+  );
+}
+
+/** The variables and the standard input that the program's own code mentions, and that its package lacks. */
+export function findShellDoubts(
+  { layout, code, isBuilt }: CollectedProject,
+  { manifest }: Package,
+  spelling: OptionSpelling,
+): readonly Doubt[] {
+  if (layout.language === "other" || isBuilt) return [];
+
+  const own = [...code].filter((file) => file !== layout.helper && !file.endsWith(".json"));
+  const text = own.map((file) => layout.disk.readText(file)).join("\n");
+  const doubts: Doubt[] = [];
+
+  // biome-ignore lint/plugin: only a local run gets them, to show whether the program needs what this shell has.
+  const shell = process.env;
+  const names = [...new Set(Array.from(text.matchAll(VARIABLE), ([, name = ""]) => name))];
+  const lost = names.filter((name) => shell[name] && !Object.hasOwn(manifest.env, name) && !PLACES.includes(name));
+  if (lost.length > 0) {
+    const env = { ...manifest.env, ...Object.fromEntries(lost.map((name) => [name, shell[name] as string])) };
+    doubts.push({
+      message: `Your shell sets ${formatNames(lost)}, but a job only gets the variables of ${spelling.option("env")}.`,
+      supply: (pkg) => ({ ...pkg, manifest: { ...pkg.manifest, env } }),
+    });
+  }
+
+  const hasInput = manifest.stdin !== undefined || manifest.tasks?.some((task) => task.stdin !== undefined);
+  if (!hasInput && STANDARD_INPUT.test(text)) {
+    const stdin = "quorate-stdin";
+    doubts.push({
+      message: `The program reads standard input, which is empty without ${spelling.option("stdin")}.`,
+      supply: (pkg) => ({ manifest: { ...pkg.manifest, stdin }, files: new Map(pkg.files).set(stdin, utf8("1\n2\n")) }),
+    });
+  }
+  return doubts;
+}
+
+/** Adds the start of each file, and of the first ones in each folder. */
+function withSamples(pkg: Package, paths: readonly string[], { cwd, language }: Layout): Package {
+  const files = new Map(pkg.files);
+  const most = Math.min(MAX_FILES, files.size + MAX_SAMPLES);
+
+  const waiting = paths.map((path) => resolve(path));
+  for (const path of waiting) {
+    if (files.size >= most) break;
+
+    const found = stat(path);
+    if (found?.isDirectory() && waiting.length < 10 * MAX_SAMPLES)
+      waiting.push(...listNames(path).map((name) => join(path, name)));
+
+    const name = toRelative(cwd, path);
+    const fits = isSafeFileName(language === "other" ? name : encodeName(name));
+    const sample = found?.isFile() && fits ? readStart(path) : undefined;
+    if (sample !== undefined) files.set(language === "other" ? name : toPackagePath(name), sample);
+  }
+  return { manifest: pkg.manifest, files };
+}
+
+/** Undefined for a file that can't be read, which a native run couldn't read either. */
+function readStart(path: string): Uint8Array | undefined {
+  try {
+    const file = openSync(path, "r");
+    try {
+      const sample = new Uint8Array(SAMPLE_BYTES);
+      return sample.slice(0, readSync(file, sample));
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return undefined;
+  }
+}
