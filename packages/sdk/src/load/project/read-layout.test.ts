@@ -5,12 +5,17 @@ import { test } from "node:test";
 import { enterProject, PRIVATE_KEY } from "../../testing/project-folder.ts";
 import { SOURCE_SPELLING } from "../spelling.ts";
 import type { ProgramSource } from "../types.ts";
+import { THIS_COMPUTER } from "./computer.ts";
 import { Disk, isInside, toRelative } from "./disk.ts";
-import { readLayout, toSandboxPath } from "./layout.ts";
+import { toSandboxPath } from "./layout.ts";
+import { readLayout } from "./read-layout.ts";
 
 /** With paths from the working directory. */
 function read(source: Partial<ProgramSource>, searched: readonly string[] = []) {
-  const layout = readLayout({ program: "a.js", ...source }, searched, SOURCE_SPELLING);
+  const layout = readLayout(
+    { program: "a.js", runtime: "python", env: { PYTHONPATH: searched.join(":") }, ...source },
+    { spelling: SOURCE_SPELLING },
+  );
   const show = (paths: Iterable<string>) => Array.from(paths, (path) => toRelative(layout.cwd, path));
   const [top, entry] = show([layout.top, layout.entry]);
   return {
@@ -18,6 +23,7 @@ function read(source: Partial<ProgramSource>, searched: readonly string[] = []) 
     top,
     entry,
     data: show(layout.data),
+    leftOut: show(layout.leftOut.keys()),
     folders: show(layout.folders),
     searchPath: show(layout.searchPath),
   };
@@ -49,12 +55,9 @@ test("a folder is sent without hidden files, caches, secrets, or links that lead
     "in/may/c.csv": "",
   });
 
-  const { data, folders, warnings } = read({ data: "in" });
+  const { data, folders, leftOut } = read({ data: "in" });
   assert.deepEqual([data, folders], [["in/a.csv", "in/b.csv", "in/may/c.csv"], []]);
-  assert.deepEqual(
-    warnings.map((text) => text.split(" ")[0]),
-    Object.keys(left),
-  );
+  assert.deepEqual(leftOut, Object.keys(left));
 });
 
 test("a secret that is named is sent, and so is a named folder that has only a cache", (t) => {
@@ -65,8 +68,8 @@ test("a secret that is named is sent, and so is a named folder that has only a c
   });
 });
 
-test("a pattern sends what it matches, and a name with brackets is taken as it is", (t) => {
-  enterProject(t, { "a.js": "", "a.csv": "", "b.csv": "", "c.txt": "", "d[1].txt": "" });
+test("a pattern sends what it matches but a secret, and a name with brackets is taken as it is", (t) => {
+  enterProject(t, { "a.js": "", "passwords.csv": "", "a.csv": "", "b.csv": "", "c.txt": "", "d[1].txt": "" });
   assert.deepEqual(read({ data: ["*.csv", "d[1].txt"] }).data, ["a.csv", "b.csv", "d[1].txt"]);
 });
 
@@ -75,6 +78,7 @@ test("data above the project keeps its place, and a file from anywhere can be gi
 
   assert.partialDeepStrictEqual(read({ data: "../in" }), { top: "..", data: ["../in/a.csv"] });
   assert.partialDeepStrictEqual(read({ data: `c.csv=${project}/../b.csv` }), { top: "", data: ["c.csv"] });
+  assert.partialDeepStrictEqual(read({ data: resolve("../in") }), { top: "", data: ["in/a.csv"] });
   for (const folder of [project, `${project}/../alias`])
     assert.equal(read({ program: `${folder}/a.js` }).entry, "a.js");
 });
@@ -107,8 +111,7 @@ test("refuses the whole project, a path outside it, a missing file, and two file
   for (const [source, message] of [
     [{ data: "." }, /whole project/],
     [{ data: "in=.." }, /whole project/],
-    [{ data: `${project}/../c.js` }, /outside the project/],
-    [{ data: `${project}/../gone/c.js` }, /outside the project/],
+    [{ files: { [`${project}/../c.js`]: "" } }, /outside the project/],
     [{ data: ["a.csv", "a.csv=b.csv"] }, /Two files would be a\.csv/],
     [{ data: "a.csv", files: { "a.csv": "" } }, /Two files would be a\.csv/],
     [{ data: "gone.csv" }, /gone\.csv cannot be read/],
@@ -136,7 +139,7 @@ test("a path is only inside a folder that it starts with as a whole", () => {
 
 test("given files lie on top of the disk's, each of which is read once", (t) => {
   enterProject(t, { "a.txt": "1", "link.txt": { link: "a.txt" }, "in/b.txt": "", "off/c.txt": "" });
-  const disk = new Disk();
+  const disk = new Disk(THIS_COMPUTER);
   for (const name of ["link.txt", "new/d.txt"]) disk.give(resolve(name), Uint8Array.of(0x32));
   disk.hide(resolve("off"));
 

@@ -5,7 +5,8 @@ import { engines } from "@quorate/sandbox/internal";
 import { buildParts, getContentKey } from "./build-parts.ts";
 import { type DraftFile, emptyDraft, readDraft } from "./draft.ts";
 import { addFiles, findProgramProblem, getEngineName } from "./files.ts";
-import { listSpacedNames, nameParts } from "./name-parts.ts";
+import { loadParts } from "./load-parts.ts";
+import { unpackProgram } from "./unpack-program.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const program: DraftFile = { name: "sum.js", bytes: utf8("export default 1") };
@@ -89,17 +90,6 @@ describe("the parts of a package", () => {
     assert.notEqual(await keyOf("b", data), key);
     assert.notEqual(await keyOf("a", [{ name: "prices.csv", bytes: utf8("1\n3\n") }]), key);
   });
-
-  it("name the interpreter in their key only if a header chooses the current Python", async () => {
-    const getKey = async (range: string): Promise<string> => {
-      const bytes = utf8(`# /// script\n# requires-python = "${range}"\n# ///\nprint(1)`);
-      const parts = buildParts(emptyDraft, { program: { name: "a.py", bytes }, data }, engines);
-      assert.ok(parts.problems === undefined);
-      return await getContentKey(parts);
-    };
-    assert.match(await getKey(">=3.12"), /python-3\.13/);
-    assert.match(await getKey("<3.12"), /"program":"a\.py"/);
-  });
 });
 
 it("a stored draft is read with defaults, and one of another version is not", () => {
@@ -111,15 +101,23 @@ it("a stored draft is read with defaults, and one of another version is not", ()
   assert.equal(read.terms.seats, "5");
 });
 
-it("names a dropped file as the preview found, and guesses without one", () => {
-  const program = { name: "a.py", bytes: utf8('open("May sales.csv")') };
-  const added = addFiles({ program, data: [] }, [{ name: "May sales.csv", bytes: utf8("n") }]);
-  const parts = buildParts(emptyDraft, added.files, engines);
-  const names = listSpacedNames({ source: "file", stdin: "" }, added.files);
+it("gives the user's own program its files under their names, and makes the same form of its package", async () => {
+  const given = ["May sales.csv", "Größe.csv", "b.ts"].map((name) => ({ name, bytes: utf8("") }));
+  const program = { name: "a.ts", bytes: utf8('import "./b"') };
+  const { files, notices } = addFiles({ program, data: [] }, given);
+  const parts = buildParts({ ...emptyDraft, source: "file", args: "x", stdin: "Gro_e.csv" }, files, engines);
   assert.ok(parts.problems === undefined);
+  assert.deepEqual([[...parts.files.keys()], notices], [["a.ts", ...given.map(({ name }) => name)], []]);
 
-  const guessed = nameParts(parts, names, undefined);
-  assert.ok(guessed.files.has("May sales.csv"));
-  assert.deepEqual([guessed.manifest.engine.version, added.notices], ["1.5.0", []]);
-  assert.ok(nameParts(parts, names, { kept: [], isGuess: false }).files.has("May_sales.csv"));
+  const pkg = await loadParts(parts);
+  assert.deepEqual(pkg.manifest.engine, parts.manifest.engine);
+  const unpacked = unpackProgram(pkg);
+  assert.partialDeepStrictEqual(unpacked, { program, args: ["x"], stdin: "stdin.csv" });
+  assert.deepEqual(
+    unpacked?.data.map(({ name, givenName = name }) => givenName),
+    ["b.ts", "May sales.csv", "Größe.csv", "stdin.csv"],
+  );
+
+  const lua = addFiles({ program: { name: "a.lua", bytes: utf8("") }, data: [] }, given);
+  assert.match(lua.notices.join(), /^Größe\.csv is called Gro_e\.csv here[^,]*$/);
 });

@@ -5,11 +5,11 @@ import { findPreview, type Preview, updatePreview } from "./preview.ts";
 
 const fileNames = { kept: ["my_list.csv"], isGuess: false };
 const plan = { perJob: 5, seconds: 2 };
-const passed: Preview = { key: "a", fileNames, tried: "ran", plan };
+const passed: Preview = { key: "a", tried: "ran", plan };
 
 test("a preview's steps add up to one record, which holds only for its content", () => {
-  const named = updatePreview(undefined, "a", { type: "named", fileNames });
-  assert.deepEqual(updatePreview(named, "a", { type: "passed", plan }), passed);
+  const skipped = updatePreview(undefined, "a", { type: "skipped", isSkipped: true });
+  assert.deepEqual(updatePreview(skipped, "a", { type: "passed", plan }), passed);
 
   assert.deepEqual(
     ["a", "b", undefined].map((key) => findPreview(passed, key)),
@@ -18,8 +18,8 @@ test("a preview's steps add up to one record, which holds only for its content",
 });
 
 test("an edit that is previewed and undone can't be paid for with the other content's findings", () => {
-  const edited = updatePreview(passed, "b", { type: "named", fileNames });
-  assert.deepEqual(edited, { key: "b", fileNames });
+  const edited = updatePreview(passed, "b", { type: "skipped", isSkipped: false });
+  assert.deepEqual(edited, { key: "b", tried: undefined, plan: undefined });
 });
 
 test("a stored preview that ran on another Python has to pass again", () => {
@@ -35,9 +35,8 @@ test("a draft of 0.5.0 keeps the parts of its preview that are about one content
   const tried = { key: "a", how: "ran", plan };
 
   const { preview, ...rest } = read("a", tried);
-  assert.deepEqual(preview, { ...passed, fileNames: { key: "a", ...fileNames } });
+  assert.deepEqual(preview, passed);
   assert.deepEqual(rest, readDraft({ version: 1 }));
 
-  assert.deepEqual(read("b", tried).preview, { ...passed, fileNames: undefined });
   assert.equal(readDraft({ version: 1, preview: passed }).preview, passed);
 });
