@@ -27,6 +27,6 @@ export async function run({ isSmoke, say }: ScenarioOptions): Promise<void> {
 
     const upgrade = await upgradeServers(site, { from: earlier.command, isSmoke });
     console.log(JSON.stringify({ upgrade }));
-    assert.deepEqual({ jobs: upgrade.jobs, paid: upgrade.paid }, { jobs: 3, paid: 3 });
+    assert.deepEqual({ jobs: upgrade.jobs, paid: upgrade.paid }, { jobs: 4, paid: 4 });
   });
 }

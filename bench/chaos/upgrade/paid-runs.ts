@@ -1,14 +1,15 @@
 // The last release pays for jobs and is killed. This version gets the same calls, on the same state folder.
 import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
-import type { JobRequest } from "@quorate/sdk";
+import type { BatchRequest, JobRequest } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { createFaucet } from "../../../packages/devnet/src/faucet.ts";
 import { dollars } from "../../../packages/devnet/src/organizations.ts";
 import { quorate } from "../../../test/e2e/cli/quorate.ts";
 import type { HonestMarket } from "../../lib/honest-market.ts";
-import type { JobReport, RequesterSettings } from "./requester-process.ts";
+import type { Report, RequesterSettings } from "./requester-process.ts";
 import type { Version } from "./versions.ts";
 
 const SUM = `// Adds up files like Sales 2026.csv
@@ -16,13 +17,26 @@ import fs from "node:fs";
 const exports = fs.readdirSync(".").filter((name) => name.startsWith("Sales_"));
 print(exports.reduce((sum, name) => sum + Number(fs.readFileSync(name, "utf8")), 0));`;
 
-const MONTHLY = `import pandas as pd
-days = pd.to_datetime(["2026-01-05", "2026-01-20", "2026-02-03"])
-sales = pd.DataFrame({"state": ["ME", "NH", "ME"], "amount": [1, 2, 4]}, days)
-period = "MS"
-print(sales[sales.state == "ME"].amount.resample(period).sum().tolist())`;
+const LIST_INPUT = `import fs from "node:fs";
+console.log(fs.readdirSync("input").join());`;
 
-type Case = { readonly job: JobRequest; readonly result: RegExp };
+type Case = { readonly job: JobRequest; readonly result: RegExp; readonly isNamed?: true };
+
+/** Its call's hash covers a file that is no longer sent. */
+const FILTERED: Case = {
+  job: { program: "list.mjs", project: true, data: "input", label: "Inputs", maxPrice: "150" },
+  result: /passphrase/,
+  isNamed: true,
+};
+
+/** It chooses no version, so it begins on Python 3.11. */
+const BATCH: BatchRequest = {
+  program: "minor.py",
+  files: { "minor.py": "import sys\nprint(sys.version_info.minor)" },
+  tasks: [{ args: ["1"] }, { args: ["2"] }],
+  perJob: 1,
+  maxPrice: "150",
+};
 
 /** Calls whose packages depend on the loader's choices, which an upgrade may change. */
 function listCases(hasId: boolean): readonly Case[] {
@@ -39,7 +53,6 @@ function listCases(hasId: boolean): readonly Case[] {
       job: toJob("sum.js", { "sum.js": SUM, "Sales 2025.csv": "100", "Sales 2026.csv": "250" }),
       result: /^350\n$/,
     },
-    { job: toJob("monthly.py", { "monthly.py": MONTHLY }), result: /^\[1, 4\]\n$/ },
     {
       job: toJob("totals", { "homes.csv": "District,Year built\nNorth,1898\nSouth,1954\nNorth,2001\n" }),
       result: /^(?!.*5853).*"lines": 3/s,
@@ -49,7 +62,7 @@ function listCases(hasId: boolean): readonly Case[] {
 }
 
 /**
- * Interrupts a script, a pandas script, a table and a draw, each with and without an `id`.
+ * Interrupts a script, a table and a draw, each with and without an `id`, and a project and a batch.
  *
  * @returns How many runs were finished.
  * @throws AssertionError if a call pays again, or doesn't return the verified result of its paid job.
@@ -63,23 +76,36 @@ export async function finishPaidRuns(
   const account = privateKeyToAddress(privateKey);
   await createFaucet(client, deployment.token).fund([{ account, ether: "10", tokens: dollars(100_000) }]);
 
-  const cases = [...listCases(true), ...listCases(false)];
-  const jobs = cases.map(({ job }) => job);
-  const shared = { network: join(folder, "network.json"), home: join(folder, "backend"), privateKey, jobs };
+  const project = join(folder, "project");
+  mkdirSync(join(project, "input"), { recursive: true });
+  const files = { "list.mjs": LIST_INPUT, "input/sales.txt": "350", "input/passphrase.txt": "correct horse" };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
 
-  const start = async ({ requester: [program, ...args] }: Version, crashes: boolean): Promise<readonly JobReport[]> => {
+  const cases = [...listCases(true), ...listCases(false), FILTERED];
+  const jobs = cases.map(({ job }) => job);
+  const shared = {
+    network: join(folder, "network.json"),
+    home: join(folder, "backend"),
+    privateKey,
+    jobs,
+    batch: BATCH,
+  };
+
+  const start = async ({ requester: [program, ...args] }: Version, crashes: boolean): Promise<Report> => {
     const settings = JSON.stringify({ ...shared, crashes } satisfies RequesterSettings);
-    const { code, stdout, stderr } = await quorate([...args, settings], { program, cwd: folder });
+    const { code, stdout, stderr } = await quorate([...args, settings], { program, cwd: project });
     assert.ok(code === (crashes ? 137 : 0) && stdout.length > 0, `The requester ended with ${code}: ${stderr}`);
     return JSON.parse(stdout.toString());
   };
 
   const paid = await start(earlier, true);
   const finished = await start(today, false);
-  for (const [index, { result }] of cases.entries()) {
-    assert.partialDeepStrictEqual(finished[index], { jobId: paid[index]?.jobId, verified: true });
-    assert.match(finished[index]?.text ?? "", result);
+  for (const [index, { result, isNamed = false }] of cases.entries()) {
+    const expected = { jobId: paid.jobs[index]?.jobId, verified: true, wasNamed: isNamed };
+    assert.partialDeepStrictEqual(finished.jobs[index], expected);
+    assert.match(finished.jobs[index]?.text ?? "", result);
   }
+  assert.deepEqual(finished.batch, { jobs: paid.batch.jobs, texts: ["11\n", null], problems: ["BATCH_OUTDATED"] });
 
   const payments = await client.getContractEvents({
     address: deployment.market,
@@ -88,6 +114,6 @@ export async function finishPaidRuns(
     args: { requester: account },
     fromBlock: 0n,
   });
-  assert.equal(payments.length, cases.length, "each call is paid for once");
-  return finished.length;
+  assert.equal(payments.length, cases.length + 1, "each call is paid for once");
+  return payments.length;
 }

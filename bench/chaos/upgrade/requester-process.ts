@@ -1,5 +1,5 @@
 // A backend that runs its jobs at once. Arguments: the SDK to import, and its settings as JSON.
-import type { JobRequest } from "@quorate/sdk";
+import type { BatchRequest, JobRequest } from "@quorate/sdk";
 import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 
@@ -9,15 +9,32 @@ export type RequesterSettings = {
   readonly home: string;
   readonly privateKey: Hex;
   readonly jobs: readonly JobRequest[];
-  /** Kills itself once it has paid for every job, and takes no result until then. */
+  readonly batch: BatchRequest;
+  /** Kills itself once it has paid for every job and the batch's first, and takes no result until then. */
   readonly crashes: boolean;
 };
 
-/** What it prints for each job. */
-export type JobReport = { readonly jobId: Hex; readonly text?: string; readonly verified?: boolean };
+export type JobReport = {
+  readonly jobId: Hex;
+  readonly text?: string;
+  readonly verified?: boolean;
+  /** Whether its call was stopped, and repeated with the `id` from that error. */
+  readonly wasNamed?: boolean;
+};
+
+export type BatchReport = {
+  readonly jobs: Readonly<Record<number, Hex>>;
+  readonly texts?: readonly (string | null)[];
+  readonly problems?: readonly string[];
+};
+
+/** What it prints. */
+export type Report = { readonly jobs: readonly JobReport[]; readonly batch: BatchReport };
+
+type Failure = { readonly code: string; readonly details: { readonly ids: string } };
 
 const [sdk = "", settings = ""] = process.argv.slice(2);
-const { network, home, privateKey, jobs, crashes }: RequesterSettings = JSON.parse(settings);
+const { network, home, privateKey, jobs, batch, crashes }: RequesterSettings = JSON.parse(settings);
 const { connect }: typeof import("@quorate/sdk/node") = await import(sdk);
 const quorate = await connect({ network, home, wallet: privateKeyToAccount(privateKey) });
 
@@ -33,12 +50,41 @@ function pay(job: JobRequest): Promise<JobReport> {
   });
 }
 
-async function finish(job: JobRequest): Promise<JobReport> {
-  const { jobId, text, verified } = await quorate.runJob(job);
-  return { jobId, text, verified };
+function payFirstJob(): Promise<BatchReport> {
+  return new Promise((resolve, reject) => {
+    const running = quorate.runBatch(batch, {
+      concurrency: 1,
+      async onProgress({ jobs, opened }) {
+        if (opened.length === 0) return;
+        resolve({ jobs });
+        await new Promise(() => {});
+      },
+    });
+    running.catch(reject);
+  });
 }
 
-const reports = await Promise.all(jobs.map(crashes ? pay : finish));
-process.stdout.write(JSON.stringify(reports), () => {
+async function finish(job: JobRequest): Promise<JobReport> {
+  try {
+    const { jobId, text, verified } = await quorate.runJob(job);
+    return { jobId, text, verified, wasNamed: false };
+  } catch (error) {
+    const { code, details } = error as Failure;
+    if (code !== "RUN_UNMATCHED") throw error;
+    return { ...(await finish({ ...job, id: details.ids })), wasNamed: true };
+  }
+}
+
+async function finishBatch(): Promise<BatchReport> {
+  const { jobs, results, problems } = await quorate.runBatch({ ...batch, retry: true });
+  const texts = results.map((result) => result?.text ?? null);
+  return { jobs, texts, problems: problems.map(({ error }) => (error as Failure).code) };
+}
+
+const [ofBatch, ...ofJobs] = await Promise.all([
+  crashes ? payFirstJob() : finishBatch(),
+  ...jobs.map(crashes ? pay : finish),
+]);
+process.stdout.write(JSON.stringify({ jobs: ofJobs, batch: ofBatch }), () => {
   if (crashes) process.kill(process.pid, "SIGKILL");
 });

@@ -1,11 +1,14 @@
 // An earlier version begins three jobs as provider, relay and requester. This one finishes them, on the same folders.
+// It also repeats a `job run` whose script that version bundled, and orders a program that it published.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { type CliOptions, ok, type Running, startCommand } from "../../../test/e2e/cli/quorate.ts";
+import type { Hex } from "viem";
+import { type CliOptions, fails, ok, type Running, startCommand } from "../../../test/e2e/cli/quorate.ts";
 import { getNode } from "../../../test/integration/pack/install.ts";
 import type { HonestMarket } from "../../lib/honest-market.ts";
-import { LAST_RELEASE } from "./release.ts";
+import { DOUBLE, orderDouble } from "./order.ts";
+import { checkOutRelease, LAST_RELEASE } from "./release.ts";
 
 /** What to upgrade from. */
 export type UpgradeOptions = {
@@ -33,6 +36,19 @@ export async function upgradeServers(site: HonestMarket, options: UpgradeOptions
   }
 }
 
+/** Returns the path of a script that the release bundles. Its project has the release's esbuild, so none is downloaded. */
+async function writeTypeScript(project: string): Promise<string> {
+  const esbuild = join(await checkOutRelease(), "node_modules/esbuild");
+  mkdirSync(join(project, "node_modules/.bin"), { recursive: true });
+  symlinkSync(esbuild, join(project, "node_modules/esbuild"));
+  symlinkSync(join(esbuild, "bin/esbuild"), join(project, "node_modules/.bin/esbuild"));
+  writeFileSync(join(project, "package.json"), "{}");
+
+  const script = join(project, "analysis.ts");
+  writeFileSync(script, "const answer: number = 6 * 7;\nconsole.log(answer);");
+  return script;
+}
+
 async function upgrade(
   { market }: HonestMarket,
   { from, isSmoke }: UpgradeOptions,
@@ -43,7 +59,7 @@ async function upgrade(
     ...who,
     program: resolve(from),
     cwd: market.folder,
-    env: { ...who.env, PATH },
+    env: { ...who.env, PATH, npm_config_offline: "true" },
   });
   const party = (name: string) => ({ home: join(market.folder, name), env: { QUORATE_PASSPHRASE: "correct horse" } });
   const [provider, customer] = [party("upgraded"), party("customer")];
@@ -56,7 +72,7 @@ async function upgrade(
     return server;
   };
   const { deployment, rpc, relays, providers } = market;
-  const network = `network add local --rpc ${rpc} --market ${deployment.market} --token ${deployment.token} --confirmations 1`;
+  const network = `network add local --rpc ${rpc} --market ${deployment.market} --token ${deployment.token} --job-orders ${deployment.jobOrders} --confirmations 1`;
   await earlier(network, provider);
   const relay = await serve("relay start --port 0", asEarlier(provider));
   const { url } = JSON.parse(relay.stdout()) as { url: string };
@@ -77,6 +93,18 @@ async function upgrade(
   const peers = providers.slice(0, 2);
   for (const [n, each] of [made, ...peers].entries())
     await earlier(`trust allow ${each.provider} --organization company-${n}`, customer);
+
+  const typed = await writeTypeScript(join(market.folder, "analysis"));
+  const double = join(market.folder, "double.js");
+  writeFileSync(double, DOUBLE);
+  const { programId } = await earlier("order publish", customer, double);
+
+  const runTyped = ["job", "run", typed, ..."--price 150 --bond 100 --spares 0 --wait 2m --yes".split(" ")];
+  const interrupted = startCommand(runTyped, asEarlier(customer));
+  servers.push(interrupted);
+  await interrupted.says(/contract holds/);
+  interrupted.child.kill("SIGKILL");
+
   const script = join(market.folder, "answer.js");
   writeFileSync(script, "export default () => 6 * 7;");
   const jobs: string[] = [];
@@ -100,6 +128,19 @@ async function upgrade(
   const secondsAway = Math.round((performance.now() - stoppedAt) / 1_000);
   await ok(["job", "open", jobs[2] as string, "--yes"], customer);
   await peers[0]?.restart();
+
+  // The bundle was part of its call's hash, so the job can only be named.
+  const { details } = await fails(runTyped, { code: "RUN_UNMATCHED", exit: 4 }, customer);
+  const bundled = String(details?.jobIds);
+  await ok(["job", "resume", bundled], customer);
+  jobs.push(bundled);
+
+  await orderDouble(
+    market,
+    programId as Hex,
+    providers.slice(1, 3).map(({ provider }) => provider),
+  );
+
   let paid = 0;
   for (const job of jobs) {
     const { panel } = (await ok(["job", "watch", job], customer)) as { panel: { provider: string; paid: string }[] };
@@ -109,6 +150,6 @@ async function upgrade(
     assert.equal(readFileSync(out, "utf8").trim(), "42");
   }
   const { account } = await ok(["provider", "status"], provider);
-  assert.deepEqual(account, { free: "1150000000", locked: "0" }, "three prices are earned, and every bond is back");
+  assert.deepEqual(account, { free: "1200000000", locked: "0" }, "four prices are earned, and every bond is back");
   return { jobs: jobs.length, paid, secondsAway };
 }

@@ -208,14 +208,28 @@ describe("on a live market", () => {
     assert.deepEqual([(await repeat()).stdout, await countPaid()], ["second\n", paid + 1]);
   });
 
-  it("job map names its folder's batch, which --resume finishes", async (t) => {
-    const { home, run, repeat, paid } = await interrupt(t, ["map", "a.js", "--each", "tasks.csv", "--out", "results"]);
-    assert.match((await repeat()).stderr, /earlier release saved it.*job map --resume/s);
+  it("job map names its folder's batch, which --resume collects, and only --retry pays for the rest", async (t) => {
+    const map = ["map", "a.js", "--each", "tasks.csv", "--out", "results", "--per-job", "1"];
+    const { home, run, repeat, paid } = await interrupt(t, map);
+    const readResults = () => readFileSync(join(home, "results/results.csv"), "utf8");
 
-    for (const finish of [() => run(["map", "--resume"]), () => repeat()]) {
-      const { status, stderr } = await finish();
-      assert.deepEqual([status, await countPaid()], [0, paid], stderr);
-      assert.match(readFileSync(join(home, "results/results.csv"), "utf8"), /first/);
+    // A second task, which it hadn't requested yet.
+    const [file = assert.fail()] = globSync(join(home, "**/batch-*.json"));
+    const { parts, split, ...state } = JSON.parse(readFileSync(file, "utf8"));
+    writeFileSync(file, JSON.stringify({ ...state, parts: [...parts, []], split: { ...split, taskCount: 2 } }));
+    writeFileSync(join(home, "tasks.csv"), "name\nAda\nBen\n");
+
+    assert.match((await repeat()).stderr, /earlier release saved it.*job map --resume/s);
+    for (const collect of [() => run(["map", "--resume"]), () => repeat()]) {
+      const { status, stderr } = await collect();
+      assert.deepEqual([status, await countPaid()], [4, paid], stderr);
+      assert.match(stderr, /Tasks that are left: 2\. .*--retry/);
+      assert.match(readResults(), /^(?!.*second).*first/s);
     }
+
+    const { status, stderr } = await run(["map", "--resume", "--retry", "--yes"]);
+    assert.deepEqual([status, await countPaid()], [0, paid + 1], stderr);
+    assert.match(stderr, /may not be comparable/);
+    assert.match(readResults(), /first.*second/s);
   });
 });
