@@ -213,7 +213,7 @@ test("a computed specifier loads what was sent, and stops if Node would load som
 });
 
 test("the guide's recipe gives a library the sandbox's Keccak, and only if it's imported", async (t) => {
-  const guide = readFileSync(new URL("../../../docs/use/projects.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../docs/reference/script-differences.md", import.meta.url), "utf8");
   const use = 'import { hash } from "tree"; console.log(hash(Uint8Array.of(1)).toString("hex"));';
   enterProject(t, {
     "fast-keccak.cjs": /### Faster Keccak.*?```js\n(.*?)```/s.exec(guide)?.[1] ?? assert.fail("no recipe"),
