@@ -33,7 +33,7 @@ export async function collectProject(layout: Layout, spelling: OptionSpelling): 
   if (built !== undefined) return { ...collectFile(layout), project: built.project, isBuilt: true };
 
   const { collectJavaScript } = await import("./javascript/collect-javascript.ts");
-  return { ...collectJavaScript(layout), layout };
+  return { ...(await collectJavaScript(layout)), layout };
 }
 
 /** Whether a job gets code that the call doesn't name. */

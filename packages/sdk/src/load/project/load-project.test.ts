@@ -124,7 +124,10 @@ test("given files have the rules hash that they have on a disk, which isn't look
   ] as const;
   const spies = names.map((name) => t.mock.method(fs, name));
   syncBuiltinESMExports();
-  t.after(() => (t.mock.restoreAll(), syncBuiltinESMExports()));
+  t.after(() => {
+    t.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
 
   const given = await Promise.all(sources.map((source) => loadProgram(source)));
   assert.deepEqual(

@@ -16,7 +16,6 @@ import { isInside, listAncestors, toRelative } from "../disk.ts";
 import { type Layout, ROOT, toSandboxPath } from "../layout.ts";
 import { maySendJavaScript } from "../may-send.ts";
 import { getPackageName, Resolver, TYPESCRIPT } from "./resolver.ts";
-import { stripTypes } from "./strip-types.ts";
 
 const INSTALLERS = {
   "pnpm-lock.yaml": "pnpm",
@@ -40,7 +39,7 @@ type Module = Partial<CompiledModule> & {
  *
  * @throws FatalError `USAGE_FILE`, `PROGRAM_UNUSABLE`
  */
-export function collectJavaScript(layout: Layout): Collected {
+export function collectJavaScript(layout: Layout): Promise<Collected> {
   return new Collector(layout).collect();
 }
 
@@ -57,9 +56,9 @@ class Collector {
     this.#resolver = new Resolver(layout.disk, layout.cwd);
   }
 
-  collect(): Collected {
+  async collect(): Promise<Collected> {
     const { entry, cwd, data, folders } = this.#layout;
-    this.#addAll([entry], true);
+    await this.#addAll([entry], true);
     const { error } = this.#modules.get(entry) as Module;
     if (error !== undefined)
       throw new FatalError("PROGRAM_UNUSABLE", `${error}. Nothing was requested or paid.`, {
@@ -71,12 +70,12 @@ class Collector {
       module.error === undefined || this.#findPackage(file) !== undefined ? [] : `${module.error}. ${MAY_DIFFER}`,
     );
 
-    this.#addAll(
+    await this.#addAll(
       [...data].filter((file) => JAVASCRIPT.test(file) || CONFIG_FILE.test(basename(file))),
       false,
     );
     const manifests = [...this.#packages.keys()].map((folder) => join(folder, "package.json"));
-    this.#addAll(
+    await this.#addAll(
       manifests.filter((file) => this.#layout.disk.isFile(file)),
       false,
     );
@@ -114,12 +113,12 @@ class Collector {
    * @param isProgram Only the program's own imports bring more of the project's files. A script that merely lies in a
    *   data folder could import a secret.
    */
-  #addAll(roots: readonly string[], isProgram: boolean): void {
+  async #addAll(roots: readonly string[], isProgram: boolean): Promise<void> {
     const waiting = [...roots];
     for (const file of waiting) {
       if (this.#modules.has(file)) continue;
 
-      const module = this.#read(file);
+      const module = await this.#read(file);
       this.#modules.set(file, module);
       this.#locate(file);
 
@@ -147,15 +146,14 @@ class Collector {
     return this.#modules.has(file) || this.#layout.data.has(file);
   }
 
-  #read(file: string): Module {
+  async #read(file: string): Promise<Module> {
     if (file.endsWith(".json")) return { links: [] };
     if (COMPILED.test(file))
       return { error: `${this.#locate(file)} is compiled, so it can't run in the sandbox`, links: [] };
 
     const source = this.#layout.disk.readText(file) as string;
     const type = this.#resolver.findScope(dirname(file))?.manifest.type;
-    const options = TYPESCRIPT.test(file) ? (this.#resolver.readTypeScriptConfig()?.getOptions(file) ?? {}) : undefined;
-    const translate = options && ((text: string, isEsModule: boolean) => stripTypes(text, isEsModule, options));
+    const translate = TYPESCRIPT.test(file) ? await this.#loadTypeScript(file) : undefined;
 
     let compiled: CompiledModule;
     try {
@@ -165,6 +163,13 @@ class Collector {
       return { error: `${this.#locate(file).slice(ROOT.length + 1)} can't run: ${error.message}`, links: [] };
     }
     return { ...compiled, links: this.#link(file, compiled.requests) };
+  }
+
+  /** Its parser takes longer to load than a short script takes to run. */
+  async #loadTypeScript(file: string): Promise<(text: string, isEsModule: boolean) => string> {
+    const { stripTypes } = await import("./strip-types.ts");
+    const options = this.#resolver.readTypeScriptConfig()?.getOptions(file) ?? {};
+    return (text, isEsModule) => stripTypes(text, isEsModule, options);
   }
 
   #link(file: string, requests: CompiledModule["requests"]): Module["links"] {
