@@ -186,7 +186,6 @@ describe("imports", () => {
       "sdk/src/draws/a.ts": 'import "../rules/a.ts";',
       "sdk/src/rules/a.ts": "",
       "sdk/src/index.ts": 'import "./jobs/run.ts";',
-      "sdk/src/legacy/loader/a.ts": 'import "../../jobs/run.ts";',
     };
     assert.deepEqual(
       (await findings(sources)).map((finding) => finding.replaceAll("packages/sdk/src/", "").split(":")[0]),

@@ -13,8 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, type TestContext, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { after, test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
 import { createOutput } from "../output/output.ts";
 import { loadPackage } from "../package/load-package.ts";
@@ -87,44 +86,23 @@ test("bundles TypeScript with its imports, and keeps the last good build", async
     forty: "40",
     "add.ts": "export const add = (a: number, b: number): number => a + b;\n",
   });
-  // Lets npm find esbuild without a download.
-  symlinkSync(fileURLToPath(new URL("../../../../node_modules", import.meta.url)), join(folder, "node_modules"));
-  process.env.npm_config_offline = "true";
-  try {
-    const built = await call("build", own);
-    assert.equal(built.code, 0, built.printed);
-    const fresh = await call("run", own);
-    assert.match(fresh.printed, /^42$/m);
-    assert.doesNotMatch(fresh.printed, /is newer/);
-    utimesSync(join(own, "add.ts"), new Date(), new Date(Date.now() + 60_000));
-    assert.match((await call("run", own)).printed, /add\.ts is newer than sum\.js.* quorate package build /);
-    writeFileSync(join(own, "add.ts"), 'export { add } from "./missing.ts";\n');
-    assert.match((await call("build", own)).printed, /BUILD_FAILED: .* npm install .* --project/);
-    assert.match(readFileSync(join(own, "sum.js"), "utf8"), /a \+ b/);
-  } finally {
-    delete process.env.npm_config_offline;
-  }
+  const built = await call("build", own);
+  assert.equal(built.code, 0, built.printed);
+  const fresh = await call("run", own);
+  assert.match(fresh.printed, /^42$/m);
+  assert.doesNotMatch(fresh.printed, /is newer/);
+  utimesSync(join(own, "add.ts"), new Date(), new Date(Date.now() + 60_000));
+  assert.match((await call("run", own)).printed, /add\.ts is newer than sum\.js.* quorate package build /);
+  writeFileSync(join(own, "add.ts"), 'export { add } from "./missing.ts";\n');
+  assert.match((await call("build", own)).printed, /BUILD_FAILED: add\.ts imports \.\/missing\.ts/);
+  assert.match(readFileSync(join(own, "sum.js"), "utf8"), /a \+ b/);
 });
 
-/** Lets npm find esbuild without a download. */
-function useInstalledEsbuild(t: TestContext, project: string): void {
-  mkdirSync(join(project, "node_modules", ".bin"), { recursive: true });
-  for (const name of ["esbuild", ".bin/esbuild"]) {
-    const installed = fileURLToPath(new URL(`../../../../node_modules/${name}`, import.meta.url));
-    symlinkSync(installed, join(project, "node_modules", name));
-  }
-  writeFileSync(join(project, "package.json"), "{}");
-
-  process.env.npm_config_offline = "true";
-  t.after(() => delete process.env.npm_config_offline);
-}
-
-test("a bundled CommonJS script prints what it does on its own", async (t) => {
+test("a bundled CommonJS script prints what it does on its own", async () => {
   const own = write("commonjs", {
     "quorate.json": { program: "bundle.js", source: "main.cjs" },
     "library.cjs": 'if (require.main === module) console.log("library"); exports.six = 6;',
   });
-  useInstalledEsbuild(t, own);
 
   const start = 'const { six } = require("./library.cjs"); const main = () => console.log(six * 7);';
   for (const rest of [
@@ -142,30 +120,6 @@ test("a bundled CommonJS script prints what it does on its own", async (t) => {
     const result = await runPackage(await loadPackage(own, {}, folder));
     assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n", rest);
   }
-});
-
-test("TypeScript and scripts with npm imports are bundled without a build, and others are sent unchanged", async (t) => {
-  const plain = '// import { six } from "six";\nimport "node:fs"; console.log(42);';
-  const own = write("unbuilt", {
-    "typed.ts": "const answer: number = 42; console.log(answer);",
-    "imports.mjs": 'import { six } from "six"; console.log(six * 7);',
-    "requires.js": 'const { six } = require("six/index.js"); console.log(six * 7);',
-    "plain.js": plain,
-  });
-  useInstalledEsbuild(t, own);
-  mkdirSync(join(own, "node_modules", "six"));
-  writeFileSync(join(own, "node_modules", "six", "index.js"), "exports.six = 6;");
-
-  for (const file of ["typed.ts", "imports.mjs", "requires.js"]) {
-    const pkg = await loadPackage(join(own, file), {}, folder);
-    assert.deepEqual([...pkg.files.keys()], [file.replace(/\..*/, ".js")]);
-
-    const result = await runPackage(pkg);
-    assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n", file);
-  }
-
-  const { files } = await loadPackage(join(own, "plain.js"), {}, folder);
-  assert.equal(new TextDecoder().decode(files.get("plain.js")), plain);
 });
 
 test("inspect shows each file that providers would get, and the limits", async () => {

@@ -109,12 +109,13 @@ test("each ready program's example is sent unchanged, unless it has a column to 
 test("packages a script with its shared interpreter and suitable limits", async () => {
   writeFileSync("analysis.py", "print(1)");
   const { manifest, files } = await loadPackage("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
-  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["analysis.py", "x"]]);
-  assert.deepEqual(Object.keys(manifest.shared ?? {}), ["python-3.13.5.wasm"]);
-  assert.deepEqual([...files.keys()], ["analysis.py", "python-3.13.5.wasm"]);
+  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["quorate-script.py", "analysis.py", "x"]]);
+  assert.deepEqual(Object.keys(manifest.shared ?? {}), ["quorate-script.py", "python-3.13.5.wasm"]);
+  assert.deepEqual([...files.keys()], ["analysis.py", "quorate-script.py", "python-3.13.5.wasm"]);
   assert.deepEqual([manifest.limits.fuel, manifest.limits.memoryBytes], [50_000_000_000, 536_870_912]);
   writeFileSync("analysis", "print(1)");
   assert.deepEqual((await loadPackage("./analysis", { ...limits, runtime: "python" }, folder)).manifest.args, [
+    "quorate-script.py",
     "analysis",
   ]);
 });
@@ -178,7 +179,7 @@ test("--sheet and --encoding control parsing, and without them a custom program 
 
   const own = { ...limits, stdin: "book.xlsx", data: ["ansi.csv", "utf.csv"] };
   const raw = await loadPackage("own.js", own, folder);
-  assert.deepEqual(raw.files.get("book.xlsx"), book);
+  assert.deepEqual(raw.files.get(raw.manifest.stdin as string), book);
   const told = await loadPackage("own.js", { ...own, sheet: "June", encoding: "windows-1252" }, folder);
   assert.deepEqual(
     [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => toText(told, name)),

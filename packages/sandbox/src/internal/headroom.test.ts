@@ -34,7 +34,7 @@ function getNeeds(result: RunResult): Needs {
 /** Everything that is the same on every host. */
 function getAnswer(result: RunResult): object {
   const { fuel, memoryBytes, outputBytes } = result.usage;
-  return { ...result, needs: undefined, usage: { fuel, memoryBytes, outputBytes } };
+  return { ...result, needs: undefined, trace: undefined, usage: { fuel, memoryBytes, outputBytes } };
 }
 
 /** Asserts that a run with headroom names the lowest value of a limit that gives its answer. */

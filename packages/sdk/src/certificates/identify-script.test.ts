@@ -7,7 +7,7 @@ import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";
 import { type KnownInterpreter, knownInterpreters } from "./interpreters.ts";
 
 const findInterpreter = (name: string) =>
-  knownInterpreters.find(({ title }) => title.startsWith(name)) as KnownInterpreter;
+  knownInterpreters.find(({ title, engine }) => title.startsWith(name) && engine === undefined) as KnownInterpreter;
 const [python, ruby] = [findInterpreter("Python"), findInterpreter("Ruby")];
 
 function share(cids: Readonly<Record<string, string>>): Pick<Manifest, "shared"> {
@@ -85,4 +85,12 @@ test("a required program says why it's unmet, and only a rules hash excuses vari
   assert.match(`${find({ kind: "unidentified", reason: "engine" })}`, /can't be identified/);
   assert.match(`${find(script)}`, /environment variables/);
   assert.equal(find(script, testHash(1)), undefined);
+});
+
+test("a launcher only stands for its script on the engine that it's known on", () => {
+  for (const launched of knownInterpreters.filter(({ engine }) => engine !== undefined)) {
+    const [name, version] = (launched.engine as string).split("@") as [Manifest["engine"]["name"], string];
+    assert.partialDeepStrictEqual(identify(launched, "main", { engine: { name, version } }), { file: "main" });
+    assert.notEqual(identify(launched, "main", { engine: { name, version: "9" } }).kind, "custom");
+  }
 });

@@ -34,8 +34,8 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   },
 ];
 
-/** Each launcher of one-file scripts that was ever released. project-code.test.ts finds the current ones here. */
-const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreibcln7oq4vytevavvvotxsbih3m372t3bovqqyaigapyjoeo5hk3i"];
+/** Each launcher of one-file scripts that was ever released. */
+const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreievjihwrzia5xmqsud564fe3xubtw225e3e73ncs3pxwzy7vini24"];
 const PYTHON_LAUNCHERS: readonly string[] = ["bafkreidct6sd3ybxy7vwxezl6bdojccrvpavbdr5aodgjrhwhd53xlcmjm"];
 
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({

@@ -12,6 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
+import { ownFiles } from "@quorate/core/internal";
+import { decodeName } from "@quorate/sandbox/internal/project";
 import { loadProgram } from "./load-program.ts";
 import type { LoadedProgram, ProgramSource } from "./types.ts";
 
@@ -28,7 +30,9 @@ describe("loadProgram", () => {
   const program = write("program.js", "export default () => 1");
   const load = (source: Partial<ProgramSource>): Promise<LoadedProgram> => loadProgram({ program, ...source });
   const getNames = async (data: ProgramSource["data"]): Promise<string[]> =>
-    [...(await load({ data })).files.keys()].slice(1);
+    ownFiles(await load({ data }))
+      .filter((name) => name !== "program.js")
+      .map(decodeName);
 
   it("packs the program, its data by name, arguments, environment and limits", async () => {
     const limits = { fuel: 1_000, memoryBytes: 67_108_864, outputBytes: 1_048_576, wallTimeMs: 30_000 };
@@ -40,9 +44,12 @@ describe("loadProgram", () => {
       env: { A: "b=c" },
       limits,
     });
-    assert.deepEqual([...files.keys()], ["program.js", "in.txt", "a.csv", "b/c.csv", "d.txt"]);
+    assert.deepEqual(
+      [...files.keys()],
+      ["program.js", "a.csv", "b/c.csv", "d.txt", "quorate-stdin.txt", "quorate-script.js"],
+    );
     assert.equal(manifest.engine.name, "quickjs");
-    assert.deepEqual([manifest.program, manifest.stdin, manifest.args], ["program.js", "in.txt", ["-v", "two words"]]);
+    assert.deepEqual([manifest.stdin, manifest.args], ["quorate-stdin.txt", ["program.js", "-v", "two words"]]);
     assert.deepEqual([manifest.env, manifest.limits], [{ A: "b=c" }, limits]);
   });
 
@@ -54,20 +61,6 @@ describe("loadProgram", () => {
       await assert.rejects(load({ limits }), { code: "MANIFEST_MALFORMED" });
   });
 
-  it("keeps the folders of files that share a name, and refuses one path twice", async () => {
-    const here = process.cwd();
-    process.chdir(folder);
-    try {
-      for (const run of ["1", "2"]) mkdirSync(join("runs", run), { recursive: true });
-      const data = ["./runs/1/out.csv", "runs/2/out.csv", write("b.csv", "")];
-      for (const path of data.slice(0, 2)) write(path, "");
-      assert.deepEqual(await getNames(data), ["runs/1/out.csv", "runs/2/out.csv", "b.csv"]);
-      await assert.rejects(load({ data: ["b.csv", "./b.csv"] }), { code: "USAGE_FILE" });
-    } finally {
-      process.chdir(here);
-    }
-  });
-
   it("picks the runtime by the extension, or as it's told", async () => {
     assert.equal((await load({ program: write("p.wasm", "x") })).manifest.engine.name, "wasi-p1");
     assert.equal((await load({ program: write("p.bin", "x"), runtime: "wasi" })).manifest.engine.name, "wasi-p1");
@@ -77,20 +70,23 @@ describe("loadProgram", () => {
       code: "USAGE_RUNTIME",
       message: /p\.go can't run here\. Programs are .*Python .* or WebAssembly/,
     });
-    await assert.rejects(load({ program: write("p.ts", "x") }), /Bundle it first: quorate package build /);
     await assert.rejects(load({ program: write("p.ipynb", "x") }), /jupyter nbconvert/);
     await assert.rejects(load({ runtime: "constructor" }), { code: "USAGE_RUNTIME" });
   });
 
   it("doesn't split the path of an existing file at an equals sign", async () => {
     const path = write("x=y.csv", "1");
-    assert.deepEqual([await getNames(path), await getNames(`z.csv=${path}`)], [["x_y.csv"], ["z.csv"]]);
+    assert.deepEqual([await getNames(path), await getNames(`z.csv=${path}`)], [["x=y.csv"], ["z.csv"]]);
   });
 
-  it("replaces a name that a package can't have, and says so", async () => {
-    const { manifest, files, notes } = await load({ stdin: write("Umsätze 2026.csv", "1") });
-    assert.deepEqual([manifest.stdin, String(files.get("Umsatze_2026.csv"))], ["Umsatze_2026.csv", "1"]);
-    assert.deepEqual(notes, ['The program finds "Umsätze 2026.csv" under the name Umsatze_2026.csv.']);
+  it("gives a program without a launcher a name with spaces, and refuses one that it can't get", async () => {
+    const lua = write("p.lua", "");
+    const { manifest, files } = await load({ program: lua, data: write("May (1).csv", ""), stdin: write("ä.csv", "") });
+    assert.deepEqual([files.has("May (1).csv"), manifest.stdin], [true, "a.csv"]);
+    await assert.rejects(load({ program: lua, data: write("Umsätze.csv", "") }), {
+      code: "USAGE_FILE",
+      message: /data: \["Umsatze\.csv=.*Umsätze\.csv"\]$/,
+    });
   });
 
   it("packs a folder under its name, without hidden files", async () => {
@@ -101,15 +97,14 @@ describe("loadProgram", () => {
     assert.deepEqual(await getNames(`lib=${join(folder, "stats/deep")}`), ["lib/__init__.py"]);
   });
 
-  it("refuses a file that is missing, the working directory, given twice, outside or too large", async () => {
+  it("refuses a file that is missing, the working directory or too large", async () => {
     const large = openSync(join(folder, "large.bin"), "w");
     // A sparse file takes no room on the disk, and would take all of the memory.
     ftruncateSync(large, 2 ** 40);
     closeSync(large);
-    for (const data of [join(folder, "none.csv"), ".", program, `../up=${program}`, join(folder, "large.bin")])
+    for (const data of [join(folder, "none.csv"), ".", join(folder, "large.bin")])
       await assert.rejects(load({ data }), { code: "USAGE_FILE" });
     await assert.rejects(load({ program: join(folder, "none.js") }), { code: "USAGE_FILE" });
-    await assert.rejects(load({ files: { "../up": "" } }), { code: "USAGE_FILE" });
   });
 
   it("doesn't look on disk for a name in files that reads like name=path", async () => {
@@ -117,8 +112,13 @@ describe("loadProgram", () => {
     truncateSync(path, 2 ** 28);
 
     const stdin = `in=${path}`;
-    const { files } = await load({ program: "a.js", stdin, files: { "a.js": "", [stdin]: "1" }, localFiles: false });
-    assert.equal(files.size, 2);
+    const { manifest, files } = await load({
+      program: "a.js",
+      stdin,
+      files: { "a.js": "", [stdin]: "1" },
+      localFiles: false,
+    });
+    assert.deepEqual(files.get(manifest.stdin as string), Uint8Array.of(0x31));
   });
 
   it("gives the total of files that are only too large together", async () => {

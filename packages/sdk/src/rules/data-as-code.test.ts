@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
 import { buildSync } from "esbuild";
+import { packageScript } from "../jobs/package-script.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { hashRules } from "./hash-rules.ts";
 
@@ -63,12 +64,14 @@ for (const [program, groups] of Object.entries(SCRIPTS)) {
 }
 
 test("finds data that a module or an environment variable loads", async () => {
-  for (const source of [
-    {
-      program: "main.js",
-      files: { "main.js": 'import "./lib.js"', "a.js": "", "lib.js": 'import "./v.txt"', ...DATA },
-    },
-    { program: "main.lua", files: { "main.lua": "", ...DATA }, env: { LUA_INIT: "@v.txt" } },
-  ])
-    assert.ok(hashRules(await loadProgram(source)).runnableData.includes("v.txt"));
+  const script = packageScript({
+    script: 'import "./lib.js"',
+    files: { "a.js": "", "lib.js": 'import "./v.txt"', ...DATA },
+  });
+  const lua = await loadProgram({
+    program: "main.lua",
+    files: { "main.lua": "", ...DATA },
+    env: { LUA_INIT: "@v.txt" },
+  });
+  for (const pkg of [script as typeof lua, lua]) assert.ok(hashRules(pkg).runnableData.includes("v.txt"));
 });

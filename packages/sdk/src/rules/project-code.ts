@@ -9,7 +9,7 @@ import { sha256 } from "viem";
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x9cc231f8f4e74404abda1f1253514303f3f2c43938f15e0bf818e055ac4c77fc",
   "0x1a8faab465b5b114ff21895ff59cecef7b464185bc92a54245b53f9dbac27393",
-  "0x168511544110414f1c05420b8ee6b6fb01509c1956719b26a4396bd70a53c1aa",
+  "0x0097f2e61c0281e99a3dcb53fef4aa9c27dd58981954fd4230e74c06b9bdfa84",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

@@ -91,7 +91,11 @@ test("requiring the program too doesn't refuse what the rules hash covers", asyn
 });
 
 test("custom code on a superseded engine has a caveat, unless the reader requires that engine", async () => {
-  const pkg = withEngine(await loadScript("main.js"), "0.32.0+7");
+  // As earlier releases made it, without a launcher.
+  const { manifest, files } = await loadScript("main.js");
+  const { shared: _, args, ...bare } = manifest;
+  const own = new Map([...files].filter(([name]) => name !== manifest.program));
+  const pkg = withEngine({ manifest: { ...bare, program: "main.js", args: args.slice(1) }, files: own }, "0.32.0+7");
   assert.match(await check(pkg, {}), /outdated or unknown engine/);
   assert.match(await check(pkg, { program }), /outdated or unknown engine; the requester chose .*the settings/);
   assert.equal(

@@ -13,7 +13,10 @@ import { readLayout } from "./read-layout.ts";
 export async function buildScript(program: string, spelling: OptionSpelling, folder?: string): Promise<Uint8Array> {
   const collected = await collectProject(readLayout({ program, runtime: "js" }, { spelling, folder }), spelling);
 
-  const [missing] = collected.missing;
+  // Only code that catches errors can do without a module.
+  const { code, layout, notFound } = collected;
+  const catches = [...code].some((file) => layout.disk.readText(file)?.includes("catch"));
+  const [missing] = [...collected.missing, ...(catches ? [] : notFound)];
   if (missing !== undefined) throw new FatalError("BUILD_FAILED", `${missing.message}\nNothing was changed.`);
   return writeProject(collected);
 }

@@ -87,9 +87,10 @@ export function checkRun(run: FittedRun, project: CollectedProject, options: Opt
 }
 
 /** Libraries try many such calls, to see what kind of computer they're on. */
-function isInOwnCode(name: string, { code, layout }: CollectedProject): boolean {
-  const words = name.match(/\w+/g) ?? [];
-  return [...code].some((file) => words.every((word) => layout.disk.readText(file)?.includes(word)));
+function isInOwnCode(name: string, { project, code, layout }: CollectedProject): boolean {
+  const member = name.match(/\w+/g)?.at(-1) ?? name;
+  const hasLibraries = project.files.some(({ isDependency }) => isDependency);
+  return !hasLibraries || [...code].some((file) => layout.disk.readText(file)?.includes(member));
 }
 
 function describeIgnored(name: string): string {

@@ -41,7 +41,9 @@ export function compareWithDisk(seen: SeenRun, project: CollectedProject, { spel
     files: stops.flatMap(({ kind, path }) => (kind === "unsent" ? path : [])),
     doubts: [...lacked, ...findShellDoubts(project, seen.pkg, spelling)],
     warnings: [
-      ...gaps.flatMap((gap) => (doubtful.includes(gap) || isStop(gap) ? [] : describeGap(gap, errors, spelling))),
+      ...gaps.flatMap((gap) =>
+        doubtful.includes(gap) || isStop(gap) || gap.kind === "listed" ? [] : describeGap(gap, errors, spelling),
+      ),
       ...describeOtherTasks(layout, sent, tasks, { events, opened }),
     ],
   };

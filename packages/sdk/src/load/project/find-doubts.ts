@@ -1,6 +1,6 @@
 // What a program would get in the caller's shell, and may or may not need. A second local run with it decides.
 import { closeSync, openSync, readSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { isSafeFileName, MAX_FILES, type Package, utf8 } from "@quorate/core/internal";
 import { encodeName } from "@quorate/sandbox/internal/project";
 import type { Doubt } from "../../jobs/project-check.ts";
@@ -24,14 +24,17 @@ const STANDARD_INPUT =
 const SAMPLE_BYTES = 131_072;
 const MAX_SAMPLES = 200;
 
-/** Whether a gap is a folder that the program listed, or a hidden file, inside the project. */
-export function isDoubtful({ kind, path }: Gap, { top }: Layout): boolean {
-  return (kind === "listed" || (kind === "unsent" && isHidden(path))) && isInside(top, resolve(path));
+/** Whether a gap is a folder that the program listed, or a hidden file, that a package could have. */
+export function isDoubtful({ kind, path }: Gap, { top, language }: Layout): boolean {
+  // A launcher has one folder above the project.
+  const reach = language === "other" ? top : dirname(top);
+  return (kind === "listed" || (kind === "unsent" && isHidden(path))) && isInside(reach, resolve(path));
 }
 
 /** @param gaps Those that are {@link isDoubtful}. */
 export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: OptionSpelling): readonly Doubt[] {
-  const isOrdinary = (path: string): boolean => !isHidden(basename(path)) && !isSecretFile(basename(path), path);
+  const isOrdinary = (path: string): boolean =>
+    !isHidden(basename(path)) && !isSecretFile(basename(path), path) && !describesFolder(path);
   const listed = gaps.flatMap(({ path, names = [] }) => names.map((name) => join(path, name))).filter(isOrdinary);
   const hidden = gaps.flatMap(({ kind, path }) => (kind === "unsent" ? path : []));
 
@@ -87,6 +90,11 @@ export function findShellDoubts(
     });
   }
   return doubts;
+}
+
+/** A program folder's settings and its expected result are no input. */
+function describesFolder(path: string): boolean {
+  return /^(quorate\.json|expected\.\w+)$/.test(basename(path)) && stat(join(path, "../quorate.json")) !== undefined;
 }
 
 /** Adds the start of each file, and of the first ones in each folder. */

@@ -178,8 +178,8 @@ class GapFinder {
     const local = this.#sent.toLocal(path);
     if (local !== undefined) return this.#checkListing(local);
     if (path === "/") return this.#checkListing(dirname(this.#project.layout.top));
-    if (SYSTEM_FOLDER.test(path)) return [];
-    return this.#checkListing(HOME.test(path) ? join(homedir(), path.replace(HOME, "")) : path);
+    if (!HOME.test(path) || this.#checkListing(join(homedir(), path.replace(HOME, ""))).length === 0) return [];
+    return [{ kind: "absolute", path: path.replace(HOME, "~") }];
   }
 
   #checkListing(folder: string, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {

@@ -77,6 +77,12 @@ test("the global quorate has the data under its own names, and sees what fs writ
   assert.equal((await runScript(code, { "Mai/Größe 1.csv": "\ufeff1" })).text, "Mai/Größe 1.csv,b.txt 1 50 a\n");
 });
 
+test("a file handle reads lines", async () => {
+  const code =
+    'import { open } from "fs/promises"; for await (const line of (await open("a.txt")).readLines()) print(line)';
+  assert.equal((await runScript(code, { "a.txt": "1\r\n2" })).text, "1\n2\n");
+});
+
 test("a one-file script is identified as its own file, and one with a module as a project", async (t) => {
   enterProject(t, { "in/a.py": "print(1)", "a.js": "print(1)", "a.ts": "print(1 as 1)", "b.js": 'require("./a.js")' });
   const identify = async (program: string) => identifyProgram(await loadProgram({ program }));
@@ -178,7 +184,7 @@ test("a script that opens data by its last name, or with underscores, is told th
 });
 
 test("a listed folder, a hidden file, a variable and standard input stop only a result that depends on them", async (t) => {
-  enterProject(t, { "in/a.csv": "", "in/b.csv": "", "in/README.md": "", ".env": "" });
+  enterProject(t, { "in/a.csv": "", "in/b.csv": "", "in/README.md": "", ".env": "", "../above.csv": "" });
   t.mock.property(process, "env", { ...process.env, RATE: "3" });
   const show = (expression: string, data = ["in/a.csv"]) =>
     preview({ program: "a.js", files: { "a.js": `const fs = require("fs"); print(${expression})` }, data });
@@ -190,6 +196,7 @@ test("a listed folder, a hidden file, a variable and standard input stop only a 
 
   for (const [expression, message] of [
     [tables, /doesn't find in\/README\.md and in\/b\.csv/],
+    ['fs.readdirSync("..").includes("above.csv")', /doesn't find \.\.\/above\.csv/],
     ['fs.existsSync(".env")', /\.env, which is hidden/],
     ["process.env.RATE", /Your shell sets RATE/],
     ["fs.readFileSync(0).length", /empty without stdin/],

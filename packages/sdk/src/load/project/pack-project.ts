@@ -1,5 +1,5 @@
 // Makes the package of a user's own program. Only files and stated options decide it: nothing is run or renamed.
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import {
   type Engine,
   equalBytes,
@@ -114,7 +114,9 @@ function listPlainParts(collected: CollectedProject, spelling: OptionSpelling): 
 
   const unfit = data.find(([path]) => !isSafeFileName(path) && !isSpacedFileName(path))?.[0];
   if (unfit !== undefined) {
-    const option = spellData(`${toSafePath(unfit)}=${unfit}`, spelling);
+    const source = collected.layout.named.get(resolve(cwd, unfit));
+    const typed = source === undefined ? unfit : toRelative(resolve(), source);
+    const option = spellData(`${toSafePath(unfit)}=${typed}`, spelling);
     const rule = "Outside Python and JavaScript, a name has only English letters, digits, spaces and ._-()";
     throw new FatalError("USAGE_FILE", `The program can't get a file called ${unfit}. ${rule} Rename it: ${option}`);
   }

@@ -36,8 +36,8 @@ describe("a program that is dropped", () => {
 it("sorts dropped files into program and data, with names that are valid in a package", () => {
   const csv = { name: "Umsätze 2026.csv", bytes: utf8("a\n") };
   const { files, notices } = addFiles({ program: undefined, data: [...data, program] }, [csv, program]);
-  assert.deepEqual(files, { program, data: [...data, { ...csv, name: "Umsatze_2026.csv" }] });
-  assert.match(notices.join(), /Umsätze 2026.csv is called Umsatze_2026.csv here/);
+  assert.deepEqual(files, { program, data: [...data, { ...csv, name: "Umsatze_2026.csv", givenName: csv.name }] });
+  assert.deepEqual(notices, []);
   const only = addFiles({ program: undefined, data: [] }, [csv]);
   assert.match(only.notices.join(), /can't run here/);
   const beside = addFiles(files, [{ name: "helper.js", bytes: utf8("1") }]);

@@ -12,6 +12,7 @@ import { installProcess } from "../process.ts";
 import { writeExport } from "./export.ts";
 import { installQuorate } from "./globals.ts";
 import { Logs } from "./logs.ts";
+import { withReadLines } from "./read-lines.ts";
 
 /** A module that hands over its `import()`, which alone can wait for a top-level `await`. */
 const IMPORTER = "/.quorate/import.js";
@@ -26,7 +27,7 @@ export function launch(given: JavaScriptProject, args: readonly string[] = quora
   speedUpBuffer();
   const print = globals.print as Call;
   const tree = new FileTree(project);
-  const getBuiltin = createBuiltins(tree, (file) => loader.createRequire(file));
+  const getBuiltin = withReadLines(createBuiltins(tree, (file) => loader.createRequire(file)));
   const loader = createLoader(project, tree, getBuiltin);
   let isUnsettled = false;
 

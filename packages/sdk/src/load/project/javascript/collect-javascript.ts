@@ -50,6 +50,7 @@ class Collector {
   /** Each package's folder in the sandbox. It doesn't depend on where an installer has put the package. */
   readonly #packages = new Map<string, string>();
   readonly #missing = new Map<string, MissingDependency>();
+  readonly #notFound = new Map<string, MissingDependency>();
 
   constructor(layout: Layout) {
     this.#layout = layout;
@@ -95,7 +96,7 @@ class Collector {
       code,
       dependencies: [...this.#packages.keys()].map((folder) => this.#describePackage(folder)),
       missing: [...this.#missing.values()],
-      notFound: [],
+      notFound: [...this.#notFound.values()],
       command: `${TYPESCRIPT.test(entry) ? "tsx" : "node"} ${shellWord(toRelative(cwd, entry))}`,
       warnings,
       oneFile: this.#listOneFile(),
@@ -182,7 +183,12 @@ class Collector {
       if (target !== undefined && (isNodeModule(target) || this.#layout.disk.isFile(target)))
         return [[kind, specifier, target] as const];
 
-      if (this.#findPackage(file) === undefined) this.#noteIfDeclared(file, getPackageName(specifier));
+      if (this.#findPackage(file) !== undefined) return [];
+
+      const importer = toRelative(this.#layout.cwd, file);
+      const message = `${importer} imports ${specifier}, which isn't there. Check the name, or install it.`;
+      this.#notFound.set(specifier, { imported: specifier, message });
+      this.#noteIfDeclared(file, getPackageName(specifier));
       return [];
     });
   }
