@@ -105,7 +105,7 @@ export async function finishPaidRuns(
     assert.partialDeepStrictEqual(finished.jobs[index], expected);
     assert.match(finished.jobs[index]?.text ?? "", result);
   }
-  assert.deepEqual(finished.batch, { jobs: paid.batch.jobs, texts: ["11\n", null], problems: ["BATCH_OUTDATED"] });
+  assert.deepEqual(finished.batch, { jobs: paid.batch?.jobs, texts: ["11\n", null], problems: ["BATCH_OUTDATED"] });
 
   const payments = await client.getContractEvents({
     address: deployment.market,

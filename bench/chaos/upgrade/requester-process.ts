@@ -9,7 +9,7 @@ export type RequesterSettings = {
   readonly home: string;
   readonly privateKey: Hex;
   readonly jobs: readonly JobRequest[];
-  readonly batch: BatchRequest;
+  readonly batch?: BatchRequest;
   /** Kills itself once it has paid for every job and the batch's first, and takes no result until then. */
   readonly crashes: boolean;
 };
@@ -29,7 +29,7 @@ export type BatchReport = {
 };
 
 /** What it prints. */
-export type Report = { readonly jobs: readonly JobReport[]; readonly batch: BatchReport };
+export type Report = { readonly jobs: readonly JobReport[]; readonly batch?: BatchReport };
 
 type Failure = { readonly code: string; readonly details: { readonly ids: string } };
 
@@ -50,7 +50,7 @@ function pay(job: JobRequest): Promise<JobReport> {
   });
 }
 
-function payFirstJob(): Promise<BatchReport> {
+function payFirstJob(batch: BatchRequest): Promise<BatchReport> {
   return new Promise((resolve, reject) => {
     const running = quorate.runBatch(batch, {
       concurrency: 1,
@@ -75,14 +75,14 @@ async function finish(job: JobRequest): Promise<JobReport> {
   }
 }
 
-async function finishBatch(): Promise<BatchReport> {
+async function finishBatch(batch: BatchRequest): Promise<BatchReport> {
   const { jobs, results, problems } = await quorate.runBatch({ ...batch, retry: true });
   const texts = results.map((result) => result?.text ?? null);
   return { jobs, texts, problems: problems.map(({ error }) => (error as Failure).code) };
 }
 
 const [ofBatch, ...ofJobs] = await Promise.all([
-  crashes ? payFirstJob() : finishBatch(),
+  batch && (crashes ? payFirstJob(batch) : finishBatch(batch)),
   ...jobs.map(crashes ? pay : finish),
 ]);
 process.stdout.write(JSON.stringify({ jobs: ofJobs, batch: ofBatch }), () => {

@@ -66,8 +66,8 @@ export async function runBackend({ user }: World, backend: Owner, home: string, 
 
   const line = `"${process.execPath}" "${REQUESTER}" "${sdk}" "$SETTINGS"`;
   const { stdout, log } = await user.shell(line, { env: { SETTINGS: JSON.stringify(settings) } });
-  assert.ok(stdout.startsWith("[{"), log);
-  return JSON.parse(stdout)[0];
+  assert.ok(stdout.startsWith('{"jobs":[{'), log);
+  return JSON.parse(stdout).jobs[0];
 }
 
 /** Deploys a contract whose orders these keepers serve. Returns what places an order, and waits for its result. */

@@ -129,11 +129,11 @@ test("no command saves a paid job's output over its input, and the result stays 
 });
 
 test("job map drops results that a later check refutes, also while their second panel can't be paid for", async (t) => {
-  const files = new Map([["main.js", utf8('export default () => "LIE"')]]);
+  const lie = utf8('export default () => "LIE"');
   const { user, folder } = await startCliMarket(t, {
     accounts: [2, 3, 4, 5, 6, 7],
     funds: 4n * PRICE,
-    misbehave: ({ pkg }) => ({ runs: { ...pkg, files } }),
+    misbehave: ({ pkg }) => ({ runs: { ...pkg, files: new Map([[pkg.manifest.program, lie]]) } }),
   });
   const [script, table, out] = [join(folder, "main.js"), join(folder, "sides.csv"), join(folder, "out")];
   writeFileSync(script, "export default ({ args }) => args[0];\n");

@@ -84,6 +84,12 @@ async function startDataProvider(
   };
 }
 
+/** These runs have no call hash, and their scripts load as other packages now. So each call first stops, and names one. */
+async function withNamedId<Call, Result>(call: Call, run: (call: Call) => Promise<Result>): Promise<Result> {
+  const message = await run(call).then(() => "It didn't stop.", String);
+  return await run({ ...call, id: /saved:[\w-]+/.exec(message)?.[0] ?? assert.fail(message) });
+}
+
 for (const release of ["c8374195", "9c138307"] as const) {
   test(`continues jobs and a batch that ${release} paid for, without paying again`, { timeout: 180_000 }, async (t) => {
     const { chain, network, home, jobs, batch, jobIds } = await restoreMarket(t, release);
@@ -91,11 +97,11 @@ for (const release of ["c8374195", "9c138307"] as const) {
     const options = { confirm: () => assert.fail("it asks to pay again"), signal: t.signal };
 
     for (const [index, expected] of ["42\n", "56\n"].entries()) {
-      const { jobId, text, cost, verified } = await quorate.runJob(jobs[index], options);
+      const { jobId, text, cost, verified } = await withNamedId(jobs[index], (job) => quorate.runJob(job, options));
       assert.deepEqual([jobId, text, cost, verified], [jobIds[index], expected, COST, true]);
     }
 
-    const { results } = await quorate.runBatch(batch, options);
+    const { results } = await withNamedId(batch, (call) => quorate.runBatch(call, options));
     assert.deepEqual(
       results.map((result) => result?.text),
       ["4\n", "9\n", "16\n"],

@@ -90,7 +90,7 @@ function answerWith(answers: readonly number[]): Misbehave {
   return ({ provider, panel, pkg }) => {
     firstPanel ??= panel;
     const answer = answers[firstPanel.indexOf(provider)] ?? 42;
-    return { runs: { ...pkg, files: new Map([["main.js", utf8(`print(${answer})`)]]) } };
+    return { runs: { ...pkg, files: new Map([[pkg.manifest.program, utf8(`print(${answer})`)]]) } };
   };
 }
 
