@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import type { LoadedRuntime, Runtime } from "./runtime.ts";
+import type { LoadedRuntime } from "./runtime.ts";
 
 /**
  * Turns a package with a script into one that the sandbox can run. The interpreter becomes the program, and the script
@@ -18,14 +18,4 @@ export function interpretedBy(runtime: LoadedRuntime, { manifest, files }: Packa
     },
     files: new Map([...files, ...runtime.contents]),
   };
-}
-
-/** Makes the script the program again. A package that doesn't start this interpreter is returned as it is. */
-export function withoutInterpreter(runtime: Runtime, { manifest, files }: Package): Package {
-  if (manifest.program !== runtime.program) return { manifest, files };
-
-  const isOwn = ([name]: readonly [string, unknown]): boolean => !Object.hasOwn(runtime.files, name);
-  const [program = "", ...args] = manifest.args.slice(runtime.args.length);
-  const shared = Object.fromEntries(Object.entries(manifest.shared ?? {}).filter(isOwn));
-  return { manifest: { ...manifest, program, args, shared }, files: new Map([...files].filter(isOwn)) };
 }

@@ -70,8 +70,6 @@ export type RunResult =
       readonly observed?: readonly Observation[];
       /** Set if the program went on after its memory limit refused an allocation. More memory may change its result. */
       readonly wasRefusedMemory?: true;
-      /** Set if JavaScript logged lines with `console.log` that aren't in `output`, because it has another result. */
-      readonly wasLogOmitted?: true;
     }
   | {
       readonly kind: "failed";

@@ -52,7 +52,6 @@ export { type SettledOutput, settleOutputs } from "./jobs/settle-outputs.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
-export { SOURCE_SPELLING } from "./load/spelling.ts";
 export type { CheckedOrigin } from "./origins/check-origins.ts";
 export { type EventsRecipe, parseOriginRecipe, requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";

@@ -14,6 +14,6 @@ export function isDataFileName(name: string, { version }: Engine): boolean {
 }
 
 /** Spells a name without spaces and parentheses. */
-export function toUnderscores(name: string): string {
+function toUnderscores(name: string): string {
   return name.replaceAll(/[ ()]/g, "_");
 }

@@ -66,7 +66,6 @@ export type EngineResult =
       readonly trace?: readonly string[];
       readonly observed?: readonly Observation[];
       readonly wasRefusedMemory?: true;
-      readonly wasLogOmitted?: true;
     }
   | {
       readonly kind: "failed";

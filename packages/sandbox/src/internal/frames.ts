@@ -188,7 +188,6 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
         ...result,
         ...opened,
         ...(fields.wasRefusedMemory === true && { wasRefusedMemory: true }),
-        ...(fields.wasLogOmitted === true && { wasLogOmitted: true }),
       };
     }
     case "failed": {

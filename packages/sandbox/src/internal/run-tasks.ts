@@ -20,7 +20,6 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   const logs: string[] = [];
   let usage: EngineUsage = NO_USAGE;
   let wasRefusedMemory = false;
-  let wasLogOmitted = false;
   for (const [index, { args, stdin = rest.stdin }] of tasks.entries()) {
     const own = { ...rest, args: [...rest.args, ...args], ...(stdin === undefined ? {} : { stdin }), limits };
     const result = await run({ ...input, manifest: own, statedLimits });
@@ -40,7 +39,6 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
       entries.push({ name: `${index + 1}.failed`, content });
     }
     wasRefusedMemory ||= result.kind === "ok" && result.wasRefusedMemory === true;
-    wasLogOmitted ||= result.kind === "ok" && result.wasLogOmitted === true;
     if (result.diagnostics !== "") logs.push(`task ${index + 1}: ${result.diagnostics.trimEnd()}`);
   }
   const output = createArchive(entries);
@@ -51,7 +49,6 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
     usage: { ...usage, outputBytes: output.length },
     diagnostics: logs.join("\n").slice(0, DIAGNOSTICS_BYTES),
     ...(wasRefusedMemory && { wasRefusedMemory }),
-    ...(wasLogOmitted && { wasLogOmitted }),
   };
 }
 

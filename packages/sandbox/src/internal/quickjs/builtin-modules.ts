@@ -41,15 +41,6 @@ const STREAM_EXPORTS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Tells whether JavaScript programs find a module of Node.
- *
- * @param specifier `fs` or `node:fs`.
- */
-export function hasModule(specifier: string): boolean {
-  return Object.hasOwn(STREAM_EXPORTS, nameOf(specifier));
-}
-
-/**
  * Source of a module that hands on what `require` gives.
  *
  * @param specifier `fs` or `node:fs`.

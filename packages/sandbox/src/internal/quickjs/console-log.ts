@@ -3,8 +3,6 @@ import { OutputBuffer, TailBuffer } from "../output.ts";
 
 /** What a program logs with `console.log`. It's the result if the program has no other, and otherwise diagnostics. */
 export class ConsoleLog {
-  /** Whether anything was logged, even if it was discarded. */
-  hasLines = false;
   readonly #limit: number;
   #logged: OutputBuffer | undefined;
   #hasOverflowed = false;
@@ -19,7 +17,6 @@ export class ConsoleLog {
 
   /** A log that's too long isn't a failure yet, because the program may still write another result. */
   write(bytes: Uint8Array): void {
-    this.hasLines = true;
     if (this.#logged === undefined || this.#hasOverflowed) return;
     this.#hasOverflowed = bytes.length > this.#limit - this.#logged.length;
     if (!this.#hasOverflowed) this.#logged.write(bytes);

@@ -43,7 +43,7 @@ const DESCRIBE_FUEL = 100_000_000n;
 
 type Cause = Extract<EngineResult, { kind: "failed" }>["cause"];
 
-type Collected = Pick<Extract<EngineResult, { kind: "ok" }>, "output" | "diagnostics" | "wasLogOmitted">;
+type Collected = Pick<Extract<EngineResult, { kind: "ok" }>, "output" | "diagnostics">;
 
 /** An exit that the interpreter reported, with a human-readable reason. */
 type Ending = { readonly exitCode: number; readonly describe?: () => string };
@@ -191,7 +191,7 @@ class Run {
 
     const output = buildResult(this.#output.bytes(), files, this.#input.manifest.limits.outputBytes);
     if (output === undefined) return "OutputExceeded";
-    return this.#log.hasLines ? { output, diagnostics, wasLogOmitted: true } : { output, diagnostics };
+    return { output, diagnostics };
   }
 
   #note(text: string): void {

@@ -1,7 +1,7 @@
 // Providers agree on a wrong result as well as on a right one. So a preview looks for the ways in which the sandbox is
 // known to mislead a program. Where it can, it runs the program again without the cause, so that harmless uses go on.
 import { type Clock, FailureCause, FatalError, systemClock } from "@quorate/core/internal";
-import { SOURCE_SPELLING } from "../../load/spelling.ts";
+import { spellSourceOption } from "../../internal/spell-option.ts";
 import { type FittedRun, getTopStep } from "../fit-limits.ts";
 import type { CheckedRun, Doubt } from "../project-check.ts";
 import { compareRuns } from "./compare-runs.ts";
@@ -28,7 +28,7 @@ export type CheckResultOptions = {
  */
 export async function checkResult(
   { pkg, result }: FittedRun,
-  { run, spellOption = SOURCE_SPELLING.option, clock = systemClock }: CheckResultOptions,
+  { run, spellOption = spellSourceOption, clock = systemClock }: CheckResultOptions,
 ): Promise<void> {
   // A program can also refuse its input because of the date.
   if (result.kind === "report" || (result.kind === "failed" && result.cause !== FailureCause.NonZeroExit)) return;

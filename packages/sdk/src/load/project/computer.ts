@@ -1,8 +1,9 @@
-// All that collecting a project asks of this computer. The collectors only get it through a `Disk`, so without it they
+// All that collecting a project asks of this computer. The collectors only get it through a `Layout`, so without it they
 // read nothing, and run in a browser.
 import { createFilesMatcher, createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
 import { readInput } from "../read-files.ts";
 import { isSecretFile, mayBeSecret, needsSecretWarning } from "../secrets.ts";
+import type { Files } from "./disk.ts";
 import { listNames, stat, toRealPath } from "./local-files.ts";
 import { findMissing } from "./python/declared.ts";
 import { findEnvironment } from "./python/environment.ts";
@@ -16,10 +17,7 @@ export type TypeScriptConfig = {
   readonly matchPaths: (specifier: string) => readonly string[];
 };
 
-export type Computer = {
-  readonly stat: (path: string) => { isFile(): boolean; isDirectory(): boolean } | undefined;
-  readonly read: typeof readInput;
-  readonly toRealPath: typeof toRealPath;
+export type Computer = Files & {
   readonly listNames: typeof listNames;
   readonly isSecretFile: typeof isSecretFile;
   readonly mayBeSecret: typeof mayBeSecret;

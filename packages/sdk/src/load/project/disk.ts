@@ -1,21 +1,27 @@
 import { dirname, isAbsolute, relative, sep } from "node:path";
-import type { Computer } from "./computer.ts";
+
+/** The files of a computer. */
+export type Files = {
+  readonly stat: (path: string) => { isFile(): boolean; isDirectory(): boolean } | undefined;
+  readonly read: (path: string) => Uint8Array;
+  readonly toRealPath: (path: string) => string;
+};
 
 /**
  * A project's files: those that a call gives by content, on top of this computer's. It reads each file once. Paths are
  * absolute.
  */
 export class Disk {
-  /** Undefined if the project is exactly the given files. */
-  readonly computer: Computer | undefined;
   /** The files that were read from this computer. Together they decide the package. */
   readonly reads: Map<string, Uint8Array> = new Map();
+  readonly #files: Files | undefined;
   readonly #given = new Map<string, Uint8Array>();
   readonly #givenFolders = new Set<string>();
   readonly #hidden: string[] = [];
 
-  constructor(computer?: Computer) {
-    this.computer = computer;
+  /** @param files Without them, the project is exactly the given files. */
+  constructor(files?: Files) {
+    this.#files = files;
   }
 
   give(path: string, content: Uint8Array): void {
@@ -44,7 +50,7 @@ export class Disk {
     const known = this.#given.get(path) ?? this.reads.get(path);
     if (known !== undefined) return known;
 
-    const content = (this.computer as Computer).read(path);
+    const content = (this.#files as Files).read(path);
     this.reads.set(path, content);
     return content;
   }
@@ -56,11 +62,11 @@ export class Disk {
 
   /** Follows links, except to a file that was given. */
   toRealPath(path: string): string {
-    return this.#given.has(path) ? path : (this.computer?.toRealPath(path) ?? path);
+    return this.#given.has(path) ? path : (this.#files?.toRealPath(path) ?? path);
   }
 
-  #stat(path: string): ReturnType<Computer["stat"]> {
-    return this.#hidden.some((hidden) => isInside(hidden, path)) ? undefined : this.computer?.stat(path);
+  #stat(path: string): ReturnType<Files["stat"]> {
+    return this.#hidden.some((hidden) => isInside(hidden, path)) ? undefined : this.#files?.stat(path);
   }
 }
 

@@ -6,6 +6,7 @@ import { encodeFiles } from "../../internal/encode-files.ts";
 import { JAVASCRIPT_ABI } from "../../orders/abi/javascript.ts";
 import { PYTHON_ABI } from "../../orders/abi/python.ts";
 import type { ProgramSource } from "../types.ts";
+import type { Computer } from "./computer.ts";
 import { Disk, isInside, toRelative } from "./disk.ts";
 import type { Language } from "./language.ts";
 
@@ -15,6 +16,8 @@ export const ROOT = "/project";
 /** All paths are absolute, on this computer. */
 export type Layout = {
   readonly disk: Disk;
+  /** Undefined if the project is exactly the given files. */
+  readonly computer?: Computer;
   readonly language: Language;
   /** Where the program starts: the caller's working directory, unless the program has a folder of its own. */
   readonly cwd: string;

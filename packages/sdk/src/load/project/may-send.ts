@@ -30,17 +30,17 @@ export function maySendPython(layout: Layout, file: string, isByProgram: boolean
 
 /** A module of settings often has a password. Only `project` has the user read the list of what is sent. */
 function mayFollowOwn(layout: Layout, file: string): boolean {
-  const { disk, top, helper, isAsNative } = layout;
+  const { disk, computer, top, helper, isAsNative } = layout;
   if (file === helper) return true;
   if (!mayFollow(layout, top, file)) return false;
-  return isAsNative || disk.computer?.needsSecretWarning(basename(file), disk.read(file)) !== true;
+  return isAsNative || computer?.needsSecretWarning(basename(file), disk.read(file)) !== true;
 }
 
 /** Whether an import alone may send a file. A link mustn't lead to one that it couldn't. */
-function mayFollow({ disk }: Layout, folder: string, path: string): boolean {
-  if (disk.computer === undefined) return true;
+function mayFollow({ disk, computer }: Layout, folder: string, path: string): boolean {
+  if (computer === undefined) return true;
 
-  const { isSecretFile, mayBeSecret } = disk.computer;
+  const { isSecretFile, mayBeSecret } = computer;
   const isOrdinary = (file: string): boolean => isInside(folder, file) && !mayBeSecret(toRelative(folder, file));
   return isOrdinary(path) && isOrdinary(disk.toRealPath(path)) && !isSecretFile(basename(path), path);
 }

@@ -1,6 +1,7 @@
 // The loader without a disk: for `localFiles: false`, and for a browser.
 import type { Package } from "@quorate/core";
 import { carryProjectCheck } from "../../jobs/project-check.ts";
+import { SOURCE_SPELLING } from "../spelling.ts";
 import type { OptionSpelling, ProgramSource } from "../types.ts";
 import { checkRun } from "./check-run.ts";
 import { chooseInterpreter } from "./choose-interpreter.ts";
@@ -11,7 +12,8 @@ import { packProject } from "./pack-project.ts";
 
 /** Options of {@link packGivenFiles}. */
 export type PackGivenFilesOptions = {
-  readonly spelling: OptionSpelling;
+  /** Default: as in the SDK. */
+  readonly spelling?: OptionSpelling | undefined;
   /** Where unpacked interpreters are kept. */
   readonly cache?: string | undefined;
   /** Whether the package only names its interpreter, for a worker to add. */
@@ -28,9 +30,9 @@ export async function packGivenFiles(
   source: ProgramSource,
   options: PackGivenFilesOptions,
 ): Promise<Package & { readonly notes: readonly string[] }> {
-  const { spelling } = options;
+  const { spelling = SOURCE_SPELLING } = options;
   const collected = await collectProject(giveLayout(source, findLanguage(source)), spelling);
-  const interpreter = await chooseInterpreter(collected, source, options);
+  const interpreter = await chooseInterpreter(collected, source, { ...options, spelling });
   const { pkg, program } = packProject(collected, source, { interpreter, spelling });
 
   carryProjectCheck(program, (run) => checkRun(run, collected));

@@ -78,6 +78,7 @@ export function readLayout(source: ProgramSource, context: Pick<LoadContext, "sp
   const parents = new Set([...data, ...namedFolders].flatMap((path) => listAncestors(dirname(path))));
   return {
     ...{ disk, language, cwd, top, entry, searchPath, data, leftOut },
+    computer: THIS_COMPUTER,
     helper: giveHelper(disk, language, entry),
     isAsNative: source.project === true,
     named: new Map(named.map((each) => [each.path, each.source])),

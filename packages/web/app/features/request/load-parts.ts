@@ -1,6 +1,5 @@
 // Loads on demand. A package only names its interpreter here, and the worker that needs it downloads it.
 import type { Package } from "@quorate/core";
-import { SOURCE_SPELLING } from "@quorate/sdk/internal";
 import { packGivenFiles } from "@quorate/sdk/internal/project";
 import type { Parts } from "./draft.ts";
 
@@ -24,6 +23,6 @@ async function load({ manifest, files, isOwn }: Parts): Promise<Package> {
 
   const { program, args, stdin, limits } = manifest;
   const source = { program, args, stdin, limits, files: Object.fromEntries(files), localFiles: false };
-  const pkg = await packGivenFiles(source, { spelling: SOURCE_SPELLING, isNamedOnly: true });
+  const pkg = await packGivenFiles(source, { isNamedOnly: true });
   return { manifest: pkg.manifest, files: pkg.files };
 }

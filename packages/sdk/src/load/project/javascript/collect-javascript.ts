@@ -54,7 +54,7 @@ class Collector {
 
   constructor(layout: Layout) {
     this.#layout = layout;
-    this.#resolver = new Resolver(layout.disk, layout.cwd);
+    this.#resolver = new Resolver(layout);
   }
 
   async collect(): Promise<Collected> {

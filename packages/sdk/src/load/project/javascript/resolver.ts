@@ -3,8 +3,9 @@ import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError, utf8 } from "@quorate/core/internal";
 import type { Kind } from "@quorate/sandbox/internal/compile";
 import { exports as matchExports, imports as matchImports } from "resolve.exports";
-import type { TypeScriptConfig } from "../computer.ts";
+import type { Computer, TypeScriptConfig } from "../computer.ts";
 import { type Disk, listAncestors } from "../disk.ts";
+import type { Layout } from "../layout.ts";
 
 export type Manifest = {
   readonly name?: string;
@@ -30,11 +31,13 @@ export class Resolver {
   /** The names of packages that `node_modules` links to, by their real folder. */
   readonly linkedPackages: Map<string, string> = new Map();
   readonly #disk: Disk;
+  readonly #computer: Computer | undefined;
   readonly #cwd: string;
   readonly #manifests = new Map<string, Manifest | undefined>();
   #config: { readonly found: TypeScriptConfig | undefined } | undefined;
 
-  constructor(disk: Disk, cwd: string) {
+  constructor({ disk, computer, cwd }: Layout) {
+    this.#computer = computer;
     this.#disk = disk;
     this.#cwd = cwd;
   }
@@ -75,14 +78,13 @@ export class Resolver {
    * @throws FatalError `USAGE_FILE`
    */
   readTypeScriptConfig(): TypeScriptConfig | undefined {
-    const { computer, reads } = this.#disk;
     this.#config ??= {
-      found: readConfig("The project's tsconfig.json", () => computer?.findTypeScriptConfig(this.#cwd)),
+      found: readConfig("The project's tsconfig.json", () => this.#computer?.findTypeScriptConfig(this.#cwd)),
     };
 
     // It belongs to the call's identity.
     const { found } = this.#config;
-    if (found !== undefined) reads.set(resolve(found.path, "options"), utf8(found.json));
+    if (found !== undefined) this.#disk.reads.set(resolve(found.path, "options"), utf8(found.json));
     return found;
   }
 

@@ -37,7 +37,7 @@ type Importer = "program" | "data" | "dependency";
  * @throws FatalError `USAGE_FILE`
  */
 export function collectPython(layout: Layout, spelling: OptionSpelling): Collected {
-  const environment = layout.disk.computer?.findEnvironment(layout);
+  const environment = layout.computer?.findEnvironment(layout);
   // A dependency is sent whole, so a source tree has to be found in its own place.
   for (const link of environment?.links ?? []) layout.disk.hide(link);
 
@@ -106,7 +106,7 @@ class Collector {
       },
       code: this.#code,
       dependencies: this.#listDependencies(),
-      missing: disk.computer?.findMissing(this.#layout, this.#environment, mayBeDeclared, spelling) ?? [],
+      missing: this.#layout.computer?.findMissing(this.#layout, this.#environment, mayBeDeclared, spelling) ?? [],
       notFound: notFound.map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
       command: `python ${module === undefined ? shellWord(toRelative(cwd, entry)) : `-m ${shellWord(module)}`}`,
       warnings,
@@ -156,7 +156,7 @@ class Collector {
   }
 
   #describeNotFound(name: string): string {
-    if (this.#layout.disk.computer === undefined)
+    if (this.#layout.computer === undefined)
       return `${name} isn't among the program's files. Add its .py files, or its wheel if it's pure Python.`;
 
     const folder = this.#environment && toRelative(this.#layout.cwd, this.#environment.folder);
@@ -255,7 +255,7 @@ class Collector {
 
     const listFiles = (path: string): readonly string[] => {
       if (!disk.isFolder(path)) return disk.isFile(path) && !COMPILED.test(path) ? [path] : [];
-      const names = (disk.computer?.listNames(path) ?? []).filter(
+      const names = (this.#layout.computer?.listNames(path) ?? []).filter(
         (name) => !name.startsWith(".") && ![...TEST_FOLDERS, "__pycache__"].includes(name),
       );
       return names.flatMap((name) => listFiles(join(path, name)));

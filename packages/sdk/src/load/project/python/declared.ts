@@ -5,11 +5,12 @@ import { shellWord } from "@quorate/core/internal";
 import { parse } from "smol-toml";
 import type { OptionSpelling } from "../../types.ts";
 import type { MissingDependency } from "../collected.ts";
-import { isInside, listAncestors, toRelative } from "../disk.ts";
-import type { Layout } from "../layout.ts";
+import { type Disk, isInside, listAncestors, toRelative } from "../disk.ts";
 import { stat } from "../local-files.ts";
 import { type Environment, normalizeName, parseRequirement } from "./environment.ts";
 import { findModule } from "./find-module.ts";
+
+type Layout = Readonly<Record<"entry" | "cwd" | "top", string>> & { readonly disk: Disk };
 
 /** `install` is undefined if pip can install the requirement by itself. */
 type Declared = { readonly requirement: string; readonly file: string; readonly install?: string | undefined };

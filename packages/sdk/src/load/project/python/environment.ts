@@ -2,7 +2,6 @@
 import { lstatSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { isInside, listAncestors } from "../disk.ts";
-import type { Layout } from "../layout.ts";
 import { listNames, stat } from "../local-files.ts";
 
 export type Distribution = {
@@ -34,7 +33,7 @@ export type Environment = {
 };
 
 /** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
-export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Environment | undefined {
+export function findEnvironment({ cwd, top }: Record<"cwd" | "top", string>): Environment | undefined {
   // biome-ignore lint/plugin: it says which `python` the caller's shell runs.
   const active = process.env.VIRTUAL_ENV;
   const repository = listAncestors(cwd).find((folder) => stat(join(folder, ".git")) !== undefined);
