@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Hex, shareFile, utf8 } from "@quorate/core/internal";
+import { type Hex, type Manifest, shareFile, utf8 } from "@quorate/core/internal";
 import {
   getOrderLogs,
   getOrderStake,
   type KeeperEvent,
   keepOrder,
+  type OrderProgram,
   type PlacedOrder,
   publishOrderProgram,
   toOrderProgram,
@@ -41,7 +42,10 @@ test("agents keep orders", { timeout: 1_500_000, concurrency: true }, async (t) 
   ]);
   const file = shareFile(utf8("a file that jobs share"));
   const { manifest, files } = getSquaresPackage();
-  const sharing = toOrderProgram({ manifest: { ...manifest, shared: { "shared.txt": file.shared } }, files });
+  const withShared = (shared: Manifest["shared"]): OrderProgram =>
+    toOrderProgram({ manifest: { ...manifest, shared: { ...manifest.shared, ...shared } }, files });
+  const sharing = withShared({ "shared.txt": file.shared });
+  const launcher = manifest.shared?.[manifest.program] ?? assert.fail("the script has no launcher");
   await publishOrderProgram(publisher.client, { jobOrders, program: sharing });
   for (const { cid, bytes } of file.blocks) await market.relays.putBlock(cid, bytes);
   await market.anvil.rpc("evm_setAutomine", false);
@@ -61,6 +65,9 @@ test("agents keep orders", { timeout: 1_500_000, concurrency: true }, async (t) 
     assertDelivered(ended, placed);
     return { outcome, ended, gain: (await site.getBalance(cheater)) - FUNDS };
   };
+
+  // The agents bring a one-file script's launcher themselves.
+  await assert.rejects(market.relays.getBlock(launcher.cid), { code: "BLOCK_NOT_FOUND" });
 
   await Promise.all([
     t.test("the first keeper opens and delivers, and the consumer pays the job and the fee", async () => {
@@ -193,7 +200,7 @@ test("agents keep orders", { timeout: 1_500_000, concurrency: true }, async (t) 
     const abandoned = await openWithSilentPanel();
     const consumer = nextMember();
     const lost = shareFile(utf8("nobody has this")).shared;
-    const program = toOrderProgram({ manifest: { ...manifest, shared: { "lost.txt": lost } }, files });
+    const program = withShared({ "lost.txt": lost });
     await publishOrderProgram(consumer.client, { jobOrders, program });
     const kept = await site.place(consumer, [anna, ben], { program });
     // No agent works for nothing.

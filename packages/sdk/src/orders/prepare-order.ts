@@ -11,6 +11,7 @@ import {
   shareFile,
 } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
+import { findLauncher } from "@quorate/sandbox/internal/project";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 import { runLocally } from "../jobs/local-run.ts";
 import { fetchOrderProgram } from "./fetch-program.ts";
@@ -89,7 +90,7 @@ async function readShared(context: KeeperContext, file: SharedFile, blocks: Bloc
   let installed: readonly Block[] | undefined;
   const fetch = async (cid: string): Promise<Uint8Array> => {
     if (installed === undefined) {
-      const bytes = await readInstalledFile?.(file);
+      const bytes = findLauncher(file) ?? (await readInstalledFile?.(file));
       installed = bytes === undefined ? [] : shareFile(bytes).blocks;
     }
     return installed.find((block) => block.cid === cid)?.bytes ?? relays.getBlock(cid, { signal });
