@@ -7,10 +7,11 @@ import type { OptionSpelling } from "../types.ts";
 import type { Findings, SeenRun } from "./check-run.ts";
 import type { CollectedProject } from "./collect-project.ts";
 import { describeGap, describeStops, formatNames, isStop } from "./describe-gaps.ts";
+import { isInside } from "./disk.ts";
 import { findFileDoubts, findShellDoubts, isDoubtful } from "./find-doubts.ts";
-import { findGaps } from "./find-gaps.ts";
+import { findGaps, type Gap } from "./find-gaps.ts";
 import { findMisplaced } from "./find-misplaced.ts";
-import type { Layout } from "./layout.ts";
+import { type Layout, toSandboxPath } from "./layout.ts";
 import { findFilesOfOtherTasks } from "./other-tasks.ts";
 import { SentFiles } from "./sent-files.ts";
 
@@ -29,8 +30,14 @@ export function compareWithDisk(seen: SeenRun, project: CollectedProject, { spel
     ...findMisplaced(layout, sent, { events, opened, errors }),
   ];
 
+  // A second run can't add files to a package's folder that has another path in the sandbox.
+  const moved = [...project.mounts].filter(([mount, folder]) => mount !== toSandboxPath(layout, folder));
+  const isMoved = ({ path }: Gap): boolean => moved.some(([, folder]) => isInside(folder, resolve(path)));
+  const doubtful = gaps.filter((gap) => isDoubtful(gap, layout) && !isMoved(gap));
+  const needsWarning = (gap: Gap): boolean =>
+    !doubtful.includes(gap) && !isStop(gap) && (gap.kind !== "listed" || isMoved(gap));
+
   // SQL lists its folder to make tables, and names one that is missing.
-  const doubtful = gaps.filter((gap) => isDoubtful(gap, layout));
   const lacked = seen.pkg.manifest.program.startsWith("sqlite-") ? [] : findFileDoubts(doubtful, layout, spelling);
 
   const stops = gaps.filter(isStop);
@@ -41,9 +48,7 @@ export function compareWithDisk(seen: SeenRun, project: CollectedProject, { spel
     files: stops.flatMap(({ kind, path }) => (kind === "unsent" ? path : [])),
     doubts: [...lacked, ...findShellDoubts(project, seen.pkg, spelling)],
     warnings: [
-      ...gaps.flatMap((gap) =>
-        doubtful.includes(gap) || isStop(gap) || gap.kind === "listed" ? [] : describeGap(gap, errors, spelling),
-      ),
+      ...gaps.filter(needsWarning).flatMap((gap) => describeGap(gap, errors, spelling)),
       ...describeOtherTasks(layout, sent, tasks, { events, opened }),
     ],
   };

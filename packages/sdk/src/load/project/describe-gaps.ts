@@ -33,8 +33,16 @@ export function describeStops(gaps: readonly Gap[], spelling: OptionSpelling): r
  *
  * @param errors What the program said if it failed.
  */
-export function describeGap({ kind, path }: Gap, errors: string, spelling: OptionSpelling): readonly string[] {
+export function describeGap(
+  { kind, path, names = [] }: Gap,
+  errors: string,
+  spelling: OptionSpelling,
+): readonly string[] {
   switch (kind) {
+    case "listed": {
+      const sorted = names.toSorted((one, other) => Number(isHidden(one)) - Number(isHidden(other)));
+      return [`The program looks into ${path}/, where it doesn't find ${formatNames(sorted)}. ${MAY_DIFFER}`];
+    }
     case "asScript": {
       const option = spelling.option("env", `PYTHONPATH=${dirname(path)}`);
       return [
