@@ -147,7 +147,7 @@ test("TypeScript follows the working directory's tsconfig.json", async (t) => {
   assert.match((await preview({ program: "c.ts" })).warnings, /^b\.ts can't run: .*namespace/);
 });
 
-test("a module that the sandbox lacks throws when it's used, and a caught use warns", async (t) => {
+test("a module that the sandbox lacks throws when it's used, and a caught use stops the preview", async (t) => {
   const imports = `import http, { Agent } from "node:http"; import * as cp from "child_process"; import util from "util";
     class Own extends Agent {}; util.promisify(cp.exec); console.log("loaded");`;
   enterProject(t, {
@@ -161,7 +161,8 @@ test("a module that the sandbox lacks throws when it's used, and a caught use wa
     (await preview({ program: "b.mjs" })).errors,
     /http\.get isn't available in the sandbox\.\n.*\(b\.mjs:3\)/s,
   );
-  assert.match((await preview({ program: "c.mjs" })).warnings, /^The program uses child_process\.execSync/);
+  const { message } = await assertCode(preview({ program: "c.mjs" }), "PROJECT_INCOMPLETE");
+  assert.match(message, /^The program uses child_process\.execSync/);
 });
 
 test("a native addon is left out, so its fallback runs or the package is named", async (t) => {
@@ -228,17 +229,15 @@ test("the guide's recipe gives a library the sandbox's Keccak, and only if it's 
   assert.equal(runNode("fast.mjs").text, "own\n");
 });
 
-test("a dependency that lists its own folder gets a warning", async (t) => {
+test("a dependency that lists its own folder stops the preview", async (t) => {
   enterProject(t, {
     "a.js": 'require("deny");',
-    "node_modules/deny/index.js": 'require("fs").readdirSync(__dirname);',
+    "node_modules/deny/index.js": 'console.log(require("fs").readdirSync(__dirname));',
     "node_modules/deny/list.txt": "",
   });
 
-  assert.match(
-    (await preview({ program: "a.js" })).warnings,
-    /^The program looks into node_modules\/deny\/, .* list\.txt/,
-  );
+  const { message } = await assertCode(preview({ program: "a.js" }), "PROJECT_INCOMPLETE");
+  assert.match(message, /^The program lists a folder, where it doesn't find node_modules\/deny\/list\.txt\./);
 });
 
 test("a dependency's data file stops the run, and is found once it's sent, wherever pnpm has put it", async (t) => {

@@ -1,6 +1,7 @@
 // Each front end's wiring, with scripted providers.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
 import { test } from "node:test";
 import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
 import { previewPackage } from "@quorate/sdk/internal/steps";
@@ -18,7 +19,7 @@ const FILES = {
   "lists/2026-11.txt": "abcd",
   "lists/März.txt": "abd",
 };
-const PROGRAM = ["scripts/split.js", "--project"];
+const PROGRAM = ["scripts/split.js"];
 const PAY = ["--price", "1", "--spares", "0", "--yes"];
 
 test("the SDK lists what it sends, stops before payment, and finds its run until an import changes", async (t) => {
@@ -31,7 +32,6 @@ test("the SDK lists what it sends, stops before payment, and finds its run until
   const list = "lists/2026-11.txt";
   const incomplete = {
     program: "scripts/split.js",
-    project: true,
     data: [list],
     args: [list],
     maxPrice: "1",
@@ -117,7 +117,8 @@ test("the command line announces rules before the data exists, and runs a job, a
   await ok(["job", "map", ...PROGRAM, ...sent, "--each-file", "lists", "--out", "results", ...PAY], { ...user, cwd });
   assert.match(readFileSync("results/results.csv", "utf8"), /2026-11\.txt,400.*Mäi\.txt,300.*März\.txt,600/s);
 
-  const series = ["--every", "month", "--from", "2026-11-01", "--budget", "20", "--publish", "site"];
+  // Only with this option does a period's file keep its path.
+  const series = ["--project", "--every", "month", "--from", "2026-11-01", "--budget", "20", "--publish", "site"];
   const period = ["lists/{period}.txt", "--arg", "lists/{period}.txt"];
   const repeated = await run("job", "repeat", ...PROGRAM, ...sent, ...period, ...series, ...PAY, "--json");
   assert.deepEqual(JSON.parse(repeated.stdout.toString()).done, ["2026-11"]);
@@ -125,4 +126,22 @@ test("the command line announces rules before the data exists, and runs a job, a
   const requested = await run("job", "request", ...PROGRAM, "--arg", "next.txt", "--price", "1");
   assert.match(requested.stderr, /PROJECT_INCOMPLETE: The program looks for next\.txt and scripts\/excluded\.txt/);
   assert.equal(requested.code, 2);
+
+  for (const file of ["answer.js", "answer.py"])
+    await t.test(`the certificate of ${file} shows that file, and not its launcher`, async () => {
+      const source = "print(6 * 7)";
+      writeFiles({ [file]: source });
+      const { jobId } = await ok(["job", "run", file, ...PAY], user);
+      const certificate = `${file}.json`;
+      await ok(["job", "certify", jobId as string, "--show", "everything", "--out", certificate], user);
+      assert.ok(statSync(certificate).size < 5_000);
+
+      const { program, caveats, steps } = await ok(["check", certificate, "--again"], user);
+      assert.partialDeepStrictEqual(program, { kind: "custom", file, sha256: hash("sha256", source) });
+      assert.deepEqual(
+        (caveats as { id: string }[]).map(({ id }) => id),
+        ["programCustom"],
+      );
+      assert.partialDeepStrictEqual(steps, [{ id: "again", state: "passed" }]);
+    });
 });

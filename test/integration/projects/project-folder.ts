@@ -5,13 +5,11 @@ import { dirname, join } from "node:path";
 import type { TestContext } from "node:test";
 import { encodePackage, readProgramResult } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { checkProjectRun } from "@quorate/sdk/internal/node";
+import { checkPreview } from "@quorate/sdk/internal";
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 
 /** Contents by path. A path that ends in a slash is a folder. */
 export type Files = Readonly<Record<string, string | { readonly link: string }>>;
-
-export type Source = Omit<ProgramSource, "project">;
 
 export const SITE_PACKAGES = ".venv/lib/python3.12/site-packages";
 
@@ -40,19 +38,15 @@ export function writeFiles(files: Files): void {
   }
 }
 
-export function loadProject(source: Source) {
-  return loadProgram({ ...source, project: true });
-}
-
 /** All that leaves this computer. */
-export async function readSent(source: Source): Promise<string> {
-  return Buffer.from(encodePackage(await loadProject(source))).toString();
+export async function readSent(source: ProgramSource): Promise<string> {
+  return Buffer.from(encodePackage(await loadProgram(source))).toString();
 }
 
 /** Runs a project as a job's preview does, with its check. */
-export async function preview(source: Source) {
-  const pkg = await loadProject(source);
-  const { result, warning } = checkProjectRun({ pkg, result: await runPackage(pkg) });
+export async function preview(source: ProgramSource) {
+  const pkg = await loadProgram(source);
+  const { result, warning } = await checkPreview({ pkg, result: await runPackage(pkg) }, { run: runPackage });
   if (result.kind === "report") throw new Error(result.detail);
 
   const { output, files } = readProgramResult(result.kind === "ok" ? result.output : new Uint8Array());

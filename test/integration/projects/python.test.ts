@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadProgram } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { keccak256, stringToHex } from "viem";
-import {
-  enterProject,
-  installInVenv,
-  loadProject,
-  preview,
-  readSent,
-  SITE_PACKAGES,
-  writeFiles,
-} from "./project-folder.ts";
+import { enterProject, installInVenv, preview, readSent, SITE_PACKAGES, writeFiles } from "./project-folder.ts";
 
 const SPLIT = `from pathlib import Path
 import settings
@@ -178,7 +171,7 @@ def solve():
   });
   process.chdir("src");
 
-  assert.match((await loadProject({ program: "a.py" })).sends ?? "", /dependencies: needed 1\.0, pyyaml 1\.0$/);
+  assert.match((await loadProgram({ program: "a.py" })).sends ?? "", /dependencies: needed 1\.0, pyyaml 1\.0$/);
   assert.partialDeepStrictEqual(await preview({ program: "a.py", args: ["load"] }), {
     text: "('tags', '1.0')\n",
     warnings: "",
@@ -215,7 +208,7 @@ test("a declared package that is missing is named with the command that installs
 
   for (const [files, command] of cases) {
     enterProject(t, { "a.py": "import yaml", ...files });
-    assert.match((await loadProject({ program: "a.py" })).notes?.join("\n") ?? "", command);
+    assert.match((await loadProgram({ program: "a.py" })).notes?.join("\n") ?? "", command);
   }
   assert.match(
     (await assertCode(preview({ program: "a.py" }), "PROJECT_INCOMPLETE")).message,
@@ -223,18 +216,20 @@ test("a declared package that is missing is named with the command that installs
   );
 });
 
-test("numpy and pandas are the sandbox's, and another major version warns", async (t) => {
+test("numpy and pandas are the sandbox's, and another major version has to be asked for", async (t) => {
   enterProject(t, {
     "a.py": "import pandas",
     "b.py": "# pandas",
     ...installInVenv("pandas", { "pandas/__init__.py": "planted" }),
   });
 
-  const { manifest, notes } = await loadProject({ program: "a.py" });
-  assert.equal(manifest.program, "python-pandas-3.1.2.wasm");
-  assert.match(notes?.join() ?? "", /has pandas 1\.0, but the program gets the sandbox's pandas 3\.1\.2/);
-  assert.doesNotMatch(await readSent({ program: "a.py" }), /planted/);
-  assert.equal((await loadProject({ program: "b.py" })).manifest.program, "python-3.13.5.wasm");
+  const { message } = await assertCode(loadProgram({ program: "a.py" }), "USAGE_RUNTIME");
+  assert.match(message, /has pandas 1\.0, but the program would get pandas 3\.1\.2/);
+
+  const source = { program: "a.py", runtime: "python-3.13" };
+  assert.equal((await loadProgram(source)).manifest.program, "python-pandas-3.1.2.wasm");
+  assert.doesNotMatch(await readSent(source), /planted/);
+  assert.equal((await loadProgram({ program: "b.py" })).manifest.program, "python-3.13.5.wasm");
 });
 
 test("Keccak has its usual names, and agrees with viem around the block size", async (t) => {
@@ -271,7 +266,10 @@ test("PYTHONPATH can reach a folder above the working directory, but only for im
   assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../shared" } })).text, "2\n");
   await assertCode(preview({ program: "a.py", env: { PYTHONPATH: `${project}/../shared` } }), "USAGE_FILE");
   assert.doesNotMatch(await readSent({ program: "a.py", data: "in", env: { PYTHONPATH: "../shared" } }), /planted/);
-  assert.match(await readSent({ program: "a.py", env: { PYTHONPATH: "../none:/none" } }), /"cwd": "\/project",/);
+
+  // Folders that don't exist leave it a one-file script.
+  const { manifest } = await loadProgram({ program: "a.py", env: { PYTHONPATH: "../none:/none" } });
+  assert.deepEqual(manifest.args, ["quorate-script.py", "a.py"]);
 });
 
 test("a package that is linked into the environment is the project's own code", async (t) => {
@@ -291,7 +289,7 @@ test("a package that is linked into the environment is the project's own code", 
 
   assert.partialDeepStrictEqual(await preview(source), { text: "1\n", warnings: "" });
   assert.doesNotMatch(await readSent(source), /planted/);
-  assert.match((await loadProject(source)).sends ?? "", /src\/tally\/__init__\.py\n {2}dependencies: .*unrecorded$/);
+  assert.match((await loadProgram(source)).sends ?? "", /src\/tally\/__init__\.py\n {2}dependencies: .*unrecorded$/);
 });
 
 test("an editable install outside the project is named, with the option that sends it", async (t) => {

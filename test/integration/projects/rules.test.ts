@@ -4,16 +4,9 @@ import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
 import { hashRules } from "@quorate/sdk/certificates";
 import { hashSource } from "@quorate/sdk/internal/node";
+import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 import { zipSync } from "fflate";
-import {
-  enterProject,
-  type Files,
-  installInVenv,
-  loadProject,
-  preview,
-  type Source,
-  writeFiles,
-} from "./project-folder.ts";
+import { enterProject, type Files, installInVenv, preview, writeFiles } from "./project-folder.ts";
 
 const DEPENDENCY = {
   "package.json": '{ "name": "dep", "version": "1.0.0" }',
@@ -35,18 +28,18 @@ const PYTHON = {
 
 const placeIn = (folder: string, files: Files): Files =>
   Object.fromEntries(Object.entries(files).map(([path, content]) => [`${folder}/${path}`, content]));
-const getRules = async (source: Source) => hashRules(await loadProject({ data: "data", ...source }));
+const getRules = async (source: ProgramSource) => hashRules(await loadProgram({ data: "data", ...source }));
 
-test("published rules hashes stay valid", async (t) => {
+test("a call with `project` keeps its published rules hash", async (t) => {
   enterProject(t, { ...JAVASCRIPT, ...placeIn("node_modules/dep", DEPENDENCY) });
   assert.equal(
-    (await getRules({ program: "src/a.ts" })).hash,
+    (await getRules({ program: "src/a.ts", project: true })).hash,
     "0x336da6ff1a988d40c184464a74b4f802284884531c5bf5df1025d7eeb3c8c557",
   );
 
   enterProject(t, PYTHON);
   assert.equal(
-    (await getRules({ program: "src/a.py" })).hash,
+    (await getRules({ program: "src/a.py", project: true })).hash,
     "0xa0e37aeeab155f7d9f63793907353f6f167b31b37c4b079fdeada7ff905cbe5b",
   );
 });
@@ -86,10 +79,7 @@ test("the hash covers all code and what steers imports, even among the data, but
 
   for (const [files, program, covered] of cases) {
     enterProject(t, files);
-    const identify = async () => [
-      (await getRules({ program })).hash,
-      await hashSource({ program, data: "data", project: true }),
-    ];
+    const identify = async () => [(await getRules({ program })).hash, await hashSource({ program, data: "data" })];
 
     for (const file of [...covered, "data/list.json"]) {
       const [rules, call] = await identify();
@@ -103,10 +93,12 @@ test("the hash covers all code and what steers imports, even among the data, but
 test("only a project that could run its data gets that caveat", async (t) => {
   enterProject(t, {
     "data/list.txt": "",
-    "plain.js": "require(process.argv[2]);",
+    "plain.js": 'require("./empty.js"); require(process.argv[2]);',
+    "empty.js": "",
     "evals.js": 'require("./helper.js");',
     "helper.js": 'eval(require("fs").readFileSync("data/list.txt", "utf8"));',
-    "plain.py": "print(1)",
+    "plain.py": "import empty",
+    "empty.py": "",
     "evals.py": "exec(open('data/list.txt').read())",
   });
 
@@ -115,7 +107,7 @@ test("only a project that could run its data gets that caveat", async (t) => {
   for (const program of ["evals.js", "evals.py"])
     assert.deepEqual((await getRules({ program })).runnableData, ["data/list.txt"]);
 
-  const { manifest, files } = await loadProject({ program: "plain.js", data: "data" });
+  const { manifest, files } = await loadProgram({ program: "plain.js", data: "data" });
   const text = new TextDecoder().decode(files.get(manifest.program));
   const forgeries = [
     `import "./data/list.txt";${text}`,

@@ -6,9 +6,9 @@ import { dirname } from "node:path";
 import { test } from "node:test";
 import { decodeName } from "@quorate/sandbox/internal/project";
 import { runIsolated } from "@quorate/sandbox/node";
-import { loadProgram, previewOwn } from "@quorate/sdk/node";
+import { loadProgram, type ProgramSource, previewOwn } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
-import { enterProject, loadProject, preview, readSent, type Source } from "./project-folder.ts";
+import { enterProject, preview, readSent } from "./project-folder.ts";
 
 const FILES = {
   "list.txt": "planted",
@@ -34,23 +34,24 @@ const CASES: readonly (readonly [python: string, javascript: string, told: RegEx
   ["open(os.path.realpath('old.csv'), 'w')", "fs.writeFileSync('old.csv', '')", /^$/],
   ["open('results/new.csv', 'w')", "fs.writeFileSync('results/new.csv', '')", stops("results/")],
   ["os.makedirs('results', exist_ok=True)", "fs.mkdirSync('results', { recursive: true })", /^$/],
+  ["os.path.exists('results') or os.mkdir('results')", "fs.existsSync('results') || fs.mkdirSync('results')", /^$/],
+  ["print(os.listdir('in'))", "print(fs.readdirSync('in'))", /^stops: .* a folder, where it doesn't find in\/b\.csv\./],
   [
-    "os.path.exists('results') or os.mkdir('results')",
-    "fs.existsSync('results') || fs.mkdirSync('results')",
-    /^The program looks into results\/, .* old\.csv/,
-  ],
-  ["os.listdir('in')", "fs.readdirSync('in')", /^The program looks into in\/, where it doesn't find b\.csv\./],
-  [
-    "os.listdir(os.path.abspath('..'))",
-    "fs.readdirSync('..')",
-    /^The program looks into \.\.\/, where it doesn't find above\.txt and lib\./,
+    "print(os.listdir(os.path.abspath('..')))",
+    "print(fs.readdirSync('..'))",
+    /^stops: .* doesn't find \.\.\/above\.txt and \.\.\/lib\./,
   ],
   [
     "os.listdir(os.path.expanduser('~'))",
     "fs.readdirSync(require('os').homedir())",
-    /^The program looks into .* doesn't find above\.txt and lib\./,
+    /^stops: The program looks for ~, which only your computer has\./,
   ],
-  ["os.path.exists('.env')", "fs.existsSync('.env')", /^The program looks for \.env, which is hidden(?!.*data)/],
+  ["os.path.exists('.env')", "fs.existsSync('.env')", /^$/],
+  [
+    "print(os.path.exists('.env'))",
+    "print(fs.existsSync('.env'))",
+    /^stops: The program looks for \.env, which is hidden(?!.*data)/,
+  ],
   [
     "os.path.exists('secrets.json')",
     "try { require('./secrets.json') } catch {}",
@@ -69,18 +70,18 @@ const CASES: readonly (readonly [python: string, javascript: string, told: RegEx
     /^stops: .* ~\/above\.txt, which only your computer has/,
   ],
   ["os.path.exists('account.json')", "fs.existsSync('account.json')", /^stops: .*may hold a secret(?!.*data)/],
-  ["os.mkdir('results')", "fs.mkdirSync('results')", /^The program looks into results\//],
+  ["os.mkdir('results')", "fs.mkdirSync('results')", /^stops: .* doesn't find results\/old\.csv\./],
   [
     "os.mkdir('results'); open('results/old.csv', 'w')",
     "fs.mkdirSync('results'); fs.writeFileSync('results/old.csv', '')",
     /^$/,
   ],
   [
-    "os.environ.get('HOME'), os.getenv('UNSET')",
-    "process.env.HOME + process.env['UNSET']",
-    /^HOME is set in your shell, but [^\n]*$/,
+    "print(os.environ.get('RATE'), os.getenv('UNSET'))",
+    "print(process.env.RATE, process.env['UNSET'])",
+    /^stops: Your shell sets RATE, but /,
   ],
-  ["sys.stdin.read()", "fs.readFileSync(0)", /^The program may read standard input/],
+  ["print(sys.stdin.read())", "print(fs.readFileSync(0).length)", /^stops: The program reads standard input/],
   ["os.path.exists('/etc/passwd')", "fs.existsSync('/etc/passwd')", /^$/],
   ["os.mkdir('tmp')", "fs.mkdirSync('tmp')", /^Files that are written to tmp\/ don't come back/],
   [
@@ -90,7 +91,7 @@ const CASES: readonly (readonly [python: string, javascript: string, told: RegEx
   ],
 ];
 
-function tell(source: Source): Promise<string> {
+function tell(source: ProgramSource): Promise<string> {
   return preview(source).then(
     ({ warnings, errors }) => warnings + errors,
     (error) => `${error.code === "PROJECT_INCOMPLETE" ? "stops" : error.code}: ${error.message}`,
@@ -101,7 +102,7 @@ for (const [python, javascript, told] of CASES) {
   test(`checks a program that calls ${python}`, async (t) => {
     const programs = { "a.py": `import os, sys\n${python}`, "a.js": `const fs = require("fs");\n${javascript}` };
     const project = enterProject(t, { ...FILES, ...programs });
-    t.mock.property(process, "env", { HOME: dirname(project) });
+    t.mock.property(process, "env", { HOME: dirname(project), RATE: "2" });
     t.mock.method(os, "homedir", () => dirname(project));
     syncBuiltinESMExports();
     t.after(() => {
@@ -162,14 +163,16 @@ test("a secret is sent only if it's named, and with a warning", async (t) => {
   const keys = { "in/c.json": FILES["account.json"], "in/d.asc": "-----BEGIN PGP PRIVATE KEY BLOCK-----" };
   const secrets = { ...keys, "in/.env": "planted", "in/deployerKey.json": "planted" };
   const links = { "in/list.csv": { link: "../.env" }, "in/loop": { link: "." } };
-  enterProject(t, { ...FILES, ...secrets, ...links, "a.js": "const DB_PASSWORD = 'hunter22';" });
+  enterProject(t, {
+    ...FILES,
+    ...secrets,
+    ...links,
+    "a.js": "const DB_PASSWORD = 'hunter22'; require('./b.js');",
+    "b.js": "",
+  });
 
   const tasks = [{ args: [], files: { "wallet.json": "", "login.json": '{"access_token":"hunter22"}' } }];
-  const {
-    files,
-    notes = [],
-    sends,
-  } = await loadProgram({ program: "a.js", project: true, data: ["in", ".env"] }, { tasks });
+  const { files, notes = [], sends } = await loadProgram({ program: "a.js", data: ["in", ".env"] }, { tasks });
   assert.deepEqual([...files.keys()].map(decodeName), ["quorate-project.js", ".env", "in/a.csv", "in/b.csv"]);
   assert.match(sends ?? "", /tasks' files: wallet\.json, login\.json/);
 
@@ -186,25 +189,25 @@ test("a secret is sent only if it's named, and with a warning", async (t) => {
 
 test("only a preview asks an isolated run for its trace", async (t) => {
   enterProject(t, { "a.js": 'require("fs").existsSync("b");' });
-  const pkg = await loadProject({ program: "a.js" });
+  const pkg = await loadProgram({ program: "a.js" });
 
   assert.ok(!("trace" in (await runIsolated(pkg, { isolation: "process" }))));
   assert.partialDeepStrictEqual(await previewOwn(pkg, t.signal), { trace: ['["missed","/project/b"]'] });
 });
 
 test("refuses what a project can't send or run", async (t) => {
-  const project = enterProject(t, { ...FILES, "a.js": "", "a.rb": "", "../c.js": "", "c.js": { link: "../c.js" } });
-  const cases: readonly (readonly [Partial<Source>, string, RegExp])[] = [
+  const project = enterProject(t, { ...FILES, "a.js": "", "../c.js": "", "c.js": { link: "../c.js" } });
+  const cases: readonly (readonly [Partial<ProgramSource>, string, RegExp])[] = [
     [{ data: "." }, "USAGE_FILE", /whole project/],
-    [{ data: `${project}/../above.txt` }, "USAGE_FILE", /outside the project/],
+    [{ data: `${project}/../above.txt=list.txt` }, "USAGE_FILE", /outside the project/],
     [{ data: ["list.txt", "list.txt=old.csv"] }, "USAGE_FILE", /Two files would be list\.txt/],
-    [{ localFiles: false }, "USAGE_FILE", /reads local files/],
+    [{ localFiles: false }, "USAGE_FILE", /pass its content with the request/],
     [{ program: "b.js" }, "USAGE_FILE", /no file b\.js/],
     [{ program: "c.js" }, "USAGE_FILE", /Name \.\.\/c\.js instead/],
-    [{ program: "a.rb" }, "USAGE_RUNTIME", /a\.rb is none of them/],
+    [{ program: "list.txt" }, "USAGE_RUNTIME", /list\.txt can't run here/],
     [{ settings: { seats: "1" } }, "USAGE_PROGRAM", /for ready programs/],
   ];
 
   for (const [source, code, message] of cases)
-    assert.match((await assertCode(loadProject({ program: "a.js", ...source }), code)).message, message);
+    assert.match((await assertCode(loadProgram({ program: "a.js", ...source }), code)).message, message);
 });
