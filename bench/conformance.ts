@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { loadProgram } from "@quorate/sdk/node";
+import { chooseRuntime } from "@quorate/runtimes";
 import { conformancePackages } from "../packages/sandbox/src/testing/conformance.ts";
 import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-batch.ts";
 import { keepFiles, prettyJson } from "../scripts/lib/check.ts";
@@ -11,6 +11,7 @@ import { root } from "../scripts/lib/workspace.ts";
 import { requirePrograms } from "../scripts/test/requirements.ts";
 import { ENGINES } from "../test/e2e/web/support/engines/tab.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
+import { packagePlainScript } from "../test/support/plain-script.ts";
 import { isSmoke, pickCases, pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- conformance [--only <text>] [--python] [--json] [--write]
@@ -33,9 +34,13 @@ const { only, python, json, write } = readBenchOptions(USAGE, {
 
 const SCRIPTS = join(import.meta.dirname, "conformance");
 const engineCases = [...conformancePackages].map(([name, make]) => ({ name, make, file: "test/vectors/answers.json" }));
+// Without a launcher, so that the record depends only on the engine and the interpreter.
 const pythonCases = readdirSync(SCRIPTS).map((script) => ({
   name: `python: ${script}`,
-  make: () => loadProgram({ program: join(SCRIPTS, script), runtime: "python-3.13" }),
+  make: () => {
+    const files = { [script]: readFileSync(join(SCRIPTS, script)) };
+    return packagePlainScript({ program: script, files }, chooseRuntime(script, new Map(Object.entries(files))));
+  },
   file: "test/vectors/python-answers.json",
 }));
 

@@ -24,6 +24,7 @@ import {
 import { engines, runPackage } from "@quorate/sandbox/internal";
 import { type CertificateAccepts, checkCertificate, parseCertificate } from "@quorate/sdk";
 import { hashRules, identifyProgram, type ProgramFile } from "@quorate/sdk/internal/certificates";
+import { packageScript } from "@quorate/sdk/jobs";
 import { loadProgram, type TableOptions } from "@quorate/sdk/node";
 import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
@@ -31,6 +32,7 @@ import { expectTable, prepareTable, readCells } from "@quorate/tables/internal";
 import { type Random, seededRandom } from "@quorate/testkit";
 import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
+import { packagePlainScript } from "../../support/plain-script.ts";
 
 const SEED = Number(process.env.SEED ?? 54);
 const HOLDER = `0x${"1".repeat(40)}`;
@@ -337,11 +339,29 @@ test(`data never runs as code without a caveat (seed ${SEED})`, async () => {
   const paths = ['"./v.txt"', "'./v.txt'", '"./v\\x2etxt"', '"./\\u0076.txt"', '"./v.t\\\nxt"'];
   const gaps = ["", " ", "\n", '/* "; */', "// it's (\n"];
 
-  for (const form of [...forms, ...forms, ...forms]) {
+  for (const [index, form] of [...forms, ...forms, ...forms].entries()) {
     const source = form.replace("@", random.pick(paths)).replaceAll("~", () => random.pick(gaps));
-    const pkg = await loadProgram({ program: "main.js", files: { "main.js": source, "v.txt": 'print("code")' } });
-    const found = await runAndCheck(market, pkg, { rules: hashRules(pkg).hash });
-    assert.deepEqual(found, { output: "code\n", isGreen: false }, source);
+    const withData = (text: string) => ({
+      program: "main.js",
+      files: { "main.js": source, "v.txt": text },
+      localFiles: false,
+    });
+    const [announced, swapped] = [withData(""), withData('print("code")')];
+    const requireCaught = async (load: (source: typeof swapped) => Promise<Package>): Promise<void> => {
+      const found = await runAndCheck(market, await load(swapped), { rules: hashRules(await load(announced)).hash });
+      assert.deepEqual(found, { output: "code\n", isGreen: false }, source);
+    };
+
+    // A requester can leave the launcher out.
+    await requireCaught(packagePlainScript);
+    if (index >= forms.length) continue;
+
+    // The loader makes a file that is imported by its name code, which the hash covers.
+    if (!form.startsWith("[")) await requireCaught(loadProgram);
+
+    // A one-file script's launcher runs no data.
+    const oneFile = packageScript({ script: source, files: { "v.txt": 'print("code")' } });
+    assert.equal((await runPackage(oneFile as Package)).kind, "failed", source);
   }
 });
 

@@ -246,12 +246,12 @@ describe("connect", () => {
   it("passes warnings on, and ends a program that never would", async (t) => {
     const seen: string[] = [];
     const quorate = await open(t, { onWarning: (message) => seen.push(message) });
-    const { warnings } = await quorate.estimateJob({ ...job, files: { ...job.files, "a.csv": Uint8Array.of(0xfc) } });
+    const { warnings } = await quorate.estimateJob({ ...job, files: { ...job.files, "wallet.json": "{}" } });
     assert.deepEqual(seen, warnings);
-    assert.match(seen.join(), /a\.csv isn't UTF-8/);
+    assert.match(seen.join(), /wallet\.json may hold a secret/);
     const endless = packageScript({ script: "for (;;);", limits: { fuel: Number.MAX_SAFE_INTEGER, wallTimeMs: 100 } });
     const pkg = await loadProgram({ ...job, files: { "main.js": "for (;;);" }, limits: endless.manifest.limits });
-    assert.deepEqual(pkg, endless);
+    assert.deepEqual(pkg, { ...endless, notes: [] });
     assert.equal((await quorate.client.run?.(pkg))?.kind, "report");
   });
 

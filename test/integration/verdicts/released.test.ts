@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { encodePackage, withDataNote } from "@quorate/core/internal";
+import { findRuntime, type Runtime } from "@quorate/runtimes/internal";
 import { encodeCertificate, parseCertificate } from "@quorate/sdk";
 import { hashRules } from "@quorate/sdk/certificates";
 import { readAnnouncement } from "@quorate/sdk/internal";
@@ -21,6 +22,7 @@ import { loadProgram } from "@quorate/sdk/node";
 import { testAddress } from "@quorate/testkit";
 import { concat, getAbiItem, pad, sha256, toFunctionSelector } from "viem";
 import { fetchAnnouncement } from "../../../packages/sdk/src/links/read-link.ts";
+import { packagePlainScript } from "../../support/plain-script.ts";
 import { unpackForTest } from "../../support/released.ts";
 import { checkSample, createLinkClient } from "./check-sample.ts";
 import { released } from "./samples.ts";
@@ -107,10 +109,27 @@ test("a rewards link shows its list only if that gives the contract's root", asy
   });
 });
 
-// Readers require the rules hash, and orders and distributors pin the package.
+const getRuntime = (name: string): Runtime => findRuntime(name) ?? assert.fail(name);
+const sqlite = getRuntime("sqlite");
+
+/** The scripts that get another package today, with the interpreters that 0.6.0 gave them. */
+const EARLIER_SCRIPTS: Readonly<Record<string, Runtime | undefined>> = {
+  "a script": undefined,
+  "a script with arguments": undefined,
+  "a script that opens a name with spaces": undefined,
+  "a Python script": getRuntime("python"),
+  "a Python 3.13 script": getRuntime("python-3.13"),
+  "a pandas script": getRuntime("python-pandas"),
+  "an SQL script": { ...sqlite, ...sqlite.earlier?.[0], program: "sqlite-3.40.1.wasm" },
+};
+
+// Readers require the rules hash, and orders and distributors pin the package. Of those scripts, the package that a
+// certificate holds has to give the announced hash.
 for (const { name, source, rules, packageHash } of released.calls)
   test(`keeps the hashes of 0.6.0: ${name}`, async () => {
-    const pkg = await loadProgram(source, { rehearse: true });
+    const pkg = Object.hasOwn(EARLIER_SCRIPTS, name)
+      ? await packagePlainScript(source, EARLIER_SCRIPTS[name])
+      : await loadProgram(source, { rehearse: true });
     assert.equal(hashRules(pkg).hash, rules);
     if (packageHash !== undefined) assert.equal(sha256(encodePackage(withDataNote(pkg, undefined))), packageHash);
   });
