@@ -45,7 +45,7 @@ export function listPrograms(folder: string): readonly Program[] {
     return { name, argv: [runner, file, ...arg], file, options: { arg } };
   };
   const onBothPythons = (program: Program): Program[] => [
-    program,
+    { ...program, options: { runtime: "python-3.11" } },
     { ...program, name: `${program.name}-3.13`, options: { runtime: "python-3.13" } },
   ];
   const sql = join(SOURCES, "sales.sql");
