@@ -19,7 +19,7 @@ const CLEANUP_TIMEOUT_MS = 30_000;
 const texts = z.record(z.string(), z.string());
 
 const jobInput = z.strictObject({
-  program: z.string().describe("A ready program's name, or the name of a .js, .py, .lua or .sql script in files"),
+  program: z.string().describe("A ready program's name, or the name of a .js, .ts, .py, .lua or .sql script in files"),
   files: texts.describe("The content of each file, by name. A script opens its data by name, and prints its result"),
   args: z.array(z.string()).optional().describe("A script's arguments"),
   settings: texts.optional().describe("A ready program's settings"),

@@ -24,7 +24,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/in the result's tables/g, "in the tables of preview_job"],
   [/pass its content with the request/g, "pass its content in files"],
   [/^data (names \d+ files.+?)Put them in an archive.*/g, "files $1Combine them, or run several jobs."],
-  [/Bundle it first: quorate package build.*/g, "Pass it as JavaScript."],
+  [/Name only those that the program reads, put them in an archive.*/g, "Combine them, or run several jobs."],
   [/say what it is with runtime [^.]+/g, "give program the right extension"],
   [/, or cancel that job if it's unpaid/g, ""],
   [/raise its limits/g, "make it do less"],

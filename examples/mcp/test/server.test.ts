@@ -196,7 +196,6 @@ test("the SDK's advice names the tools and their arguments", async (t) => {
     [table, /tables of preview_job, and pass it as table\.mapping/],
     [{ ...table, settings: { typo: "1" } }, /See: list_programs$/],
     [{ program: "other.js" }, /pass its content in files/],
-    [{ program: "a.ts", files: { "a.ts": "1" } }, /Pass it as JavaScript\.$/],
     [{ program: "a.txt", files: { "a.txt": "1" } }, /give program the right extension/],
   ] as const) {
     const { message, warnings } = await run({ ...JOB, ...job });

@@ -97,7 +97,7 @@ export async function runProject(terminal: Terminal, market: Market): Promise<vo
   );
   write("data/side.json", "13");
 
-  assert.equal((await run("quorate job run scripts/area.ts --project --data data --price 150 --yes")).trim(), "169");
+  assert.equal((await run("quorate job run scripts/area.ts --data data --price 150 --yes")).trim(), "169");
 }
 
 export async function orderJob(terminal: Terminal, market: Market): Promise<void> {

@@ -99,7 +99,7 @@ test("Luxon, Day.js and date-fns give Node's times in other zones", (t) => {
   }
 });
 
-test("import.meta.main is true in a bundled script, and false in what it imports", (t) => {
+test("import.meta.main is true in a script, and false in what it imports", (t) => {
   const sources = {
     "src/main.ts":
       'import "node:fs"; import { inLibrary } from "./library.ts"; console.log(import.meta.main, inLibrary);',
