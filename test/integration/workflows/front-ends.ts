@@ -21,6 +21,8 @@ import type { RelayMarket } from "../sdk/relay-market.ts";
 const PROGRAM = "print(42)";
 const NAMES = "name\nAda\nBen\nChloe\n";
 
+export const LUA: Call = { file: "main.lua" };
+
 /** What differs from a plain call for three seats. */
 export type Call = {
   readonly seats?: number;
@@ -29,6 +31,8 @@ export type Call = {
   readonly price?: number;
   /** Default: a script that prints 42. */
   readonly script?: string;
+  /** The script's name. Default: `main.js`. */
+  readonly file?: string;
   /** Runs a draw in its place. Without a seed in these settings, its list is locked. */
   readonly draw?: Readonly<Record<string, string>>;
   readonly maxTotal?: string;
@@ -36,6 +40,7 @@ export type Call = {
   readonly localRun?: false;
   /** An idempotency key, for the front ends that take one. */
   readonly id?: string;
+  /** For {@link LUA}. JavaScript's launcher only runs on the newest engine. */
   readonly hasOlderEngine?: boolean;
   /** Asked at each step. `isPaid` is true once the front end has said that a job is open. */
   readonly shouldKill?: (step: string, isPaid: boolean) => boolean;
@@ -84,17 +89,17 @@ function throughSdk(workflow: Workflow): FrontEnd {
   };
 }
 
-function toRequest({ price = 1, script = PROGRAM, draw, ...call }: Call): JobRequest {
+function toRequest({ price = 1, script = PROGRAM, file = "main.js", draw, ...call }: Call): JobRequest {
   const terms = { maxPrice: String(price), spares: 0, ...call };
-  if (draw === undefined) return { ...terms, program: "main.js", files: { "main.js": script } };
+  if (draw === undefined) return { ...terms, program: file, files: { [file]: script } };
 
   const lock = draw.seed === undefined && { draw: { name: "May", seedFrom: "block" as const } };
   return { ...terms, program: "draw", files: { "names.csv": NAMES }, settings: draw, ...lock };
 }
 
 async function loadForOlderEngine() {
-  const { manifest, files } = await loadProgram(toRequest({}));
-  const [, engine] = engines.filter(({ name }) => name === "quickjs");
+  const { manifest, files } = await loadProgram(toRequest(LUA));
+  const [, engine] = engines.filter(({ name }) => name === "wasi-p1");
   return { pkg: { manifest: { ...manifest, engine }, files } };
 }
 
@@ -132,7 +137,7 @@ const series = throughSdk((quorate, { id = "report", ...request }, options) => {
 });
 
 const commandLine: FrontEnd = async (market, home) => {
-  const [program, passphraseFile] = [join(home, "main.js"), join(home, "passphrase")];
+  const passphraseFile = join(home, "passphrase");
   const names = join(home, "names.csv");
   await joinMarket(market, home);
   writeFileSync(passphraseFile, PASSPHRASE, { mode: 0o600 });
@@ -141,6 +146,7 @@ const commandLine: FrontEnd = async (market, home) => {
 
   return async (call = {}) => {
     const { seats = 3, quorum = Math.floor(seats / 2) + 1, price = 1, script = PROGRAM, draw, maxTotal } = call;
+    const program = join(home, call.file ?? "main.js");
     writeFileSync(program, script);
 
     const terms = `--yes --spares 0 --seats ${seats} --quorum ${quorum} --price ${price} --second-panel`;

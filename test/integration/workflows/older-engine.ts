@@ -1,8 +1,8 @@
-// Preloaded into a process, this makes it a build that lacks the default version of the JavaScript engine.
+// Preloaded into a process, this makes it a build that lacks the default version of the WebAssembly engine.
 import assert from "node:assert/strict";
 import { registerHooks } from "node:module";
 
-const NEWEST = /^ *Object\.freeze\(\{ name: "quickjs".*$/m;
+const NEWEST = /^ *Object\.freeze\(\{ name: "wasi-p1".*$/m;
 
 registerHooks({
   load(url, context, nextLoad) {

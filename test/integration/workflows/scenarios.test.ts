@@ -6,7 +6,7 @@ import { type Address, utf8 } from "@quorate/core/internal";
 import { temporaryFolder } from "../sdk/fixture.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
 import type { Misbehave } from "../sdk/serve-jobs.ts";
-import { type Call, type Caller, FRONT_ENDS } from "./front-ends.ts";
+import { type Call, type Caller, FRONT_ENDS, LUA } from "./front-ends.ts";
 
 type Outcome = {
   readonly ends: string;
@@ -75,7 +75,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       series: { ends: "42", paid: [2] },
     },
   },
-  "an engine update after payment": { play: interrupted({ hasOlderEngine: true }, {}), ends: "42", paid: [2] },
+  "an engine update after payment": { play: interrupted({ ...LUA, hasOlderEngine: true }, LUA), ends: "42", paid: [2] },
   "a lying quorum, and a kill at each step of both panels": {
     providers: 6,
     answers: [41, 41, 41],
@@ -89,7 +89,9 @@ function answerWith(answers: readonly number[]): Misbehave {
   let firstPanel: readonly Address[] | undefined;
   return ({ provider, panel, pkg }) => {
     firstPanel ??= panel;
-    const answer = answers[firstPanel.indexOf(provider)] ?? 42;
+    const answer = answers[firstPanel.indexOf(provider)];
+    if (answer === undefined) return undefined;
+
     return { runs: { ...pkg, files: new Map([[pkg.manifest.program, utf8(`print(${answer})`)]]) } };
   };
 }
