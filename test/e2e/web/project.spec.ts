@@ -12,10 +12,11 @@ const FILES = {
   "scripts/total.mjs":
     'import { read } from "./parse.cjs";\nconsole.log(read("data/Beträge.txt").reduce((a, b) => a + b));',
   "scripts/parse.cjs": 'exports.read = (path) => require("fs").readFileSync(path, "utf8").split("\\n").map(Number);',
+  "one.mjs": "export default 1234;",
   "data/Beträge.txt": "1200\n34",
 };
 
-test("a browser runs a project's certificate again", async ({ market, visit }) => {
+test("a browser runs the certificate of a project, and of a one-file script, again", async ({ market, visit }) => {
   test.slow();
   const cwd = test.info().outputPath("project");
   for (const [path, text] of Object.entries(FILES)) {
@@ -32,8 +33,8 @@ test("a browser runs a project's certificate again", async ({ market, visit }) =
   await market.fund((await quorate("account", "new", "me")).address, 5_000);
   await quorate("trust", "founders");
 
-  for (const program of ["scripts/total.py", "scripts/total.mjs"]) {
-    const { jobId } = await quorate("job", "run", program, "--project", "--data", "data", "--price", "1", "--yes");
+  for (const program of ["scripts/total.py", "scripts/total.mjs", "one.mjs"]) {
+    const { jobId } = await quorate("job", "run", program, "--data", "data", "--price", "1", "--yes");
     await quorate("job", "certify", jobId, "--show", "everything", "--out", `${program}.json`);
 
     const { page, open } = await visit();

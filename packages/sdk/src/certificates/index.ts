@@ -4,4 +4,5 @@ export * from "../certificates.ts";
 export type { AnnouncedDraw } from "../rules/hash-rules.ts";
 export { certificateLinkPart, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "./certificate.ts";
 export { type IdentifiedProgram, identifyProgram, type ProgramFile } from "./identify-program.ts";
+export { isLauncher } from "./interpreters.ts";
 export type { CertificateProvider, Settlement } from "./read-settlement.ts";

@@ -9,7 +9,7 @@ import { expect, test } from "./fixtures.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
-const NEWER_SYNTAX = '# /// script\n# requires-python = ">=3.13"\n# ///\ntype Row = dict\nprint(Row, 3 ** 13)';
+const NEWER_SYNTAX = "type Row = dict\nprint(Row, 3 ** 13)";
 const TABLE = Buffer.from("Straße;Stand\r\nMühlweg;10,5\r\n", "latin1");
 
 const linkTo = (name: string, text: string): string => `#/request?code=${toDenseLinkPart({ name, text, args: "" })}`;
@@ -73,21 +73,21 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await expect(page.getByText("Your program gets may.csv exactly as it is.")).toBeVisible();
 });
 
-test("providers get a file under the name that its program opens, and an unclear name has a warning", async ({
+test("providers get a script's module and its data under their own names, and a syntax error is shown", async ({
   visit,
 }) => {
   const { page, open, connect } = await visit({ wallet: "funded" });
-  await open(linkTo("sum.js", 'print(quorate.files.names().includes("May sales.json"))'));
+  await open(linkTo("sum.js", "let sold = ;"));
   await connect();
-  const file = { name: "May sales.json", mimeType: "application/json", buffer: Buffer.from("350") };
-  await page.locator("input[type=file]").setInputFiles(file);
-  const warning = page.getByText("It isn't clear which name your program expects for May sales.json");
-  await expect(warning).toBeVisible();
+  await expect(page.getByRole("region", { name: "Logs" })).toContainText("sum.js can't run: Unexpected token (1:11)");
 
+  const files = { "May sales.json": "350", "label.ts": 'export const label: string = "Sold:";' };
+  const uploads = Object.entries(files).map(([name, text]) => ({ name, mimeType: "", buffer: Buffer.from(text) }));
+  await page.locator("input[type=file]").setInputFiles(uploads);
   await page.getByRole("textbox", { name: "Source of sum.js" }).press("ControlOrMeta+a");
-  await page.keyboard.insertText('print("Sold: " + quorate.files.text(["May", "sales.json"].join(" ")))');
+  await page.keyboard.insertText('console.log(require("./label.ts").label, quorate.files.text("May sales.json"))');
   await expect(page.getByText("Sold: 350").first()).toBeVisible();
-  await expect(warning).toBeHidden();
+  await savePicture(page, "request-own-files");
 
   await selectProviders(page);
   await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
@@ -103,7 +103,7 @@ async function download(page: Page, name: string): Promise<Buffer> {
   return readFileSync(await file.path());
 }
 
-test("a script that needs the current Python is paid for on it, without downloading pandas", async ({ visit }) => {
+test("a script is paid for on Python 3.13, without downloading pandas", async ({ visit }) => {
   // Relays are asked whether they have the interpreter, and the browser notes each no.
   const { page, context, open, connect } = await visit({ wallet: "funded", expectsConsole: /status of 404/ });
   const interpreters = new Set<string>();

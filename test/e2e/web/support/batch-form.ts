@@ -10,8 +10,8 @@ const TABLE = "rate;name\r\n0.5;half\r\nmuch;typo\r\n2;double\r\n10;ten\r\n";
 
 /** A program, and a limit at which two of its tasks fit into a job. A job has room for four times what a task uses. */
 const PROGRAMS = {
-  // A task takes nearly 8 million steps, and one task fails.
-  "analysis.py": { source: PYTHON, limit: "Compute limit", value: "76" },
+  // A task takes nearly 100 million steps, and one task fails.
+  "analysis.py": { source: PYTHON, limit: "Compute limit", value: "960" },
   // Much faster, with no interpreter to upload. A result takes about 1.8 KiB of the archive.
   "analysis.js": { source: 'print("x".repeat(1_000));', limit: "Output", value: "18" },
 } as const;

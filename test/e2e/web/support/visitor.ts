@@ -1,4 +1,5 @@
 import type { BrowserContext, BrowserContextOptions, Page } from "@playwright/test";
+import { isLauncher } from "@quorate/sdk/internal/certificates";
 import type { Address, Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { holdPress } from "./hold-press.ts";
@@ -87,6 +88,9 @@ export function collectProblems(context: BrowserContext, problems: string[], exp
   context.on("console", (message) => {
     // A query about someone who has just enrolled is refused once, and then sent under the newer root.
     if (message.location().url.endsWith("/v1/questions") && message.text().includes("status of 403")) return;
+    // A market's first script asks the relays for its launcher, before it uploads that.
+    if (isLauncher(message.location().url.split("/v1/blocks/")[1] ?? "") && message.text().includes("status of 404"))
+      return;
     if (["error", "warning"].includes(message.type())) add(`${message.type()}: ${message.text()}`);
   });
   context.on("weberror", (error) => add(`uncaught: ${error.error().stack || error.error().message}`));
