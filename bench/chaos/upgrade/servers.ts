@@ -129,7 +129,8 @@ async function upgrade(
   await ok(["job", "open", jobs[2] as string, "--yes"], customer);
   await peers[0]?.restart();
 
-  // The bundle was part of its call's hash, so the job can only be named.
+  // The bundle was part of its call's hash, so the job can only be named, however often it's repeated.
+  await fails(runTyped, { code: "RUN_UNMATCHED", exit: 4 }, customer);
   const { details } = await fails(runTyped, { code: "RUN_UNMATCHED", exit: 4 }, customer);
   const bundled = String(details?.jobIds);
   await ok(["job", "resume", bundled], customer);

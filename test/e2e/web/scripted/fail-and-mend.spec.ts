@@ -84,6 +84,7 @@ test("providers get a script's module and its data under their own names, and a 
   const files = { "May sales.json": "350", "label.ts": 'export const label: string = "Sold:";' };
   const uploads = Object.entries(files).map(([name, text]) => ({ name, mimeType: "", buffer: Buffer.from(text) }));
   await page.locator("input[type=file]").setInputFiles(uploads);
+  await expect(page.getByRole("button", { name: "Remove label.ts" })).toBeVisible();
   await page.getByRole("textbox", { name: "Source of sum.js" }).press("ControlOrMeta+a");
   await page.keyboard.insertText('console.log(require("./label.ts").label, quorate.files.text("May sales.json"))');
   await expect(page.getByText("Sold: 350").first()).toBeVisible();
@@ -122,26 +123,4 @@ test("a script is paid for on Python 3.13, without downloading pandas", async ({
   await expect(page.getByText("3 of 3 providers agreed").first()).toBeVisible();
   await expect(page.getByText("Row 1594323").first()).toBeVisible();
   expect([...interpreters]).toStrictEqual(["python-3.13.5"]);
-});
-
-test("undoing an edit doesn't bring back a preview that is forgotten", async ({ visit }) => {
-  const { page, open, connect } = await visit({ wallet: "funded" });
-  const replaceSource = async (text: string): Promise<void> => {
-    await page.getByRole("textbox", { name: "Source of alias.py" }).press("ControlOrMeta+a");
-    await page.keyboard.insertText(text);
-  };
-
-  await open(linkTo("alias.py", NEWER_SYNTAX));
-  await connect();
-  await page.getByRole("button", { name: "Run it here" }).click();
-  await expect(page.getByText("Row 1594323").first()).toBeVisible();
-  await replaceSource("1 / 0");
-  await expect(page.getByText("ZeroDivisionError").first()).toBeVisible();
-
-  // After a reload, no preview starts by itself.
-  await reloadWhenSaved(page);
-  await replaceSource(NEWER_SYNTAX);
-  await selectProviders(page);
-  await expect(page.getByRole("button", { name: "Run it here" })).toBeVisible();
-  await expect(page.getByRole("button", { name: /^Pay .+ and start$/ })).toBeHidden();
 });

@@ -356,7 +356,8 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 export function advise(context: Context, error: unknown, again: Again): unknown {
   if (isQuorateError(error, "BUDGET_TOO_LOW") && !error.message.includes("--max-total"))
     return reword(error, `${error.message} See --max-total and --price.`);
-  if (isQuorateError(error, "RUN_UNMATCHED")) return jobsUnmatched(context, String(error.details?.jobIds).split(" "));
+  if (isQuorateError(error, "RUN_UNMATCHED"))
+    return jobsUnmatched(context, String(error.details?.jobIds).split(" "), error.details?.isSame === true);
   if (isQuorateError(error, "TRUST_MISSING")) return nobodyTrusted(context);
   if (isQuorateError(error, "PRICE_UNKNOWN"))
     return reword(error, `${error.message} Add --price, or see who's online: ${context.next("provider list")}`);

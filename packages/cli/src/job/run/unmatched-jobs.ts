@@ -15,12 +15,13 @@ const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/
 
 type Note = z.infer<typeof noteSchema> & { readonly file: string };
 
-export function jobsUnmatched({ next }: Pick<Context, "next">, jobIds: readonly string[]): FatalError {
+/** @param isSame - Whether they have the command's data, so that they stop it every time. */
+export function jobsUnmatched({ next }: Pick<Context, "next">, jobIds: readonly string[], isSame = false): FatalError {
   return new FatalError(
     "RUN_UNMATCHED",
     "This command may repeat a job that you paid for, which an earlier release saved. " +
       `Nothing was locked or paid now. To get its result:\n${jobIds.map((id) => `  ${next(`job resume ${id}`)}\n`).join("")}` +
-      "To pay for a new job, run this command again.",
+      `To pay for a new job, ${isSame ? "add another --label" : "run this command again"}.`,
     { details: { jobIds: jobIds.join(" ") } },
   );
 }

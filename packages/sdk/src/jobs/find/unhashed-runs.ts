@@ -1,5 +1,6 @@
 // Nothing tells whether a run belongs to a call that loads another package, if it has no call hash or an earlier
-// loader's. So before a call without an `id` pays, the user hears of each such run once, and decides.
+// loader's. So before a call without an `id` pays, the user hears of each such run once, and decides. Where a paid
+// package shows the same work, they hear of it every time, since a program that restarts decides nothing.
 import { FatalError, programHashOf, waitForLock } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import { type Hex, isAddressEqual } from "viem";
@@ -49,9 +50,14 @@ export async function stopForUnhashedRuns(
   for (const run of kind === "job" ? await readUnhashedJobs(client) : await readUnhashedBatches(client))
     if ((await mayRepeat(client, call, run)) && (await mayHavePaid(client, run, signal))) paid.push(run);
 
-  const claimed = paid.length === 0 ? [] : await claimStop(client, kind, paid, signal);
+  const verdicts = await Promise.all(paid.map((run) => compareWork(client, call, run, signal)));
+  const same = paid.filter((_, at) => verdicts[at] === true);
+  if (same.length > 0) throw await runUnmatched(client, kind, same, { isSame: true });
+
+  const unknown = paid.filter((_, at) => verdicts[at] === undefined);
+  const claimed = unknown.length === 0 ? [] : await claimStop(client, kind, unknown, signal);
   const runs = claimed.length > 0 ? claimed : await readStoppedSince(client, kind, call);
-  if (runs.length > 0) throw await runUnmatched(client, kind, runs);
+  if (runs.length > 0) throw await runUnmatched(client, kind, runs, { isSame: false });
 }
 
 /** A run with an earlier loader's hash can only be missed by custom code, on its engine and with its label or size. */
@@ -67,6 +73,20 @@ async function mayRepeat({ keyStore }: JobClient, call: Call, run: RunState): Pr
   const record = await keyStore.get(attempt.jobId).catch(() => undefined);
   if (record === undefined) return true;
   return record.requirements.engine.name === engine.name && (run.split !== undefined || record.label === call.label);
+}
+
+/** Whether an earlier loader's run is the call's work. Undefined without a hash, or if no relay has its package. */
+async function compareWork(
+  { requester }: JobClient,
+  call: Call,
+  run: RunState,
+  signal: AbortSignal | undefined,
+): Promise<boolean | undefined> {
+  if (run.callHash === undefined) return undefined;
+
+  const paid = await requester.fetchPackage(getFirstJob(run), signal && { signal }).catch(() => undefined);
+  signal?.throwIfAborted();
+  return paid && (await import("./same-work.ts")).isSameWork(paid, toPackage(call.package));
 }
 
 /** Marks those of the runs that haven't stopped a call yet, and returns them. */
@@ -196,7 +216,12 @@ export async function mayHavePaid(
   return false;
 }
 
-async function runUnmatched(client: JobClient, kind: Kind, runs: readonly RunState[]): Promise<FatalError> {
+async function runUnmatched(
+  client: JobClient,
+  kind: Kind,
+  runs: readonly RunState[],
+  { isSame }: { readonly isSame: boolean },
+): Promise<FatalError> {
   const lines = await Promise.all(runs.slice(0, MAX_LISTED).map((run) => describeRun(client, run)));
   if (runs.length > MAX_LISTED) lines.push(`and ${runs.length - MAX_LISTED} more, which are in this error's details`);
 
@@ -205,8 +230,9 @@ async function runUnmatched(client: JobClient, kind: Kind, runs: readonly RunSta
     "RUN_UNMATCHED",
     `This call may repeat a ${kind} that you paid for, which an earlier release saved:\n` +
       `${lines.map((line) => `  ${line}\n`).join("")}Nothing was locked or paid now. ` +
-      `To continue that ${kind}, add its id to this call. To pay for a new one, repeat this call as it is.`,
-    { details: { ids, jobIds: runs.map(getFirstJob).join(" ") } },
+      `To continue that ${kind}, add its id to this call. ` +
+      `To pay for a new one, ${isSame ? "give this call an id of its own" : "repeat this call as it is"}.`,
+    { details: { ids, jobIds: runs.map(getFirstJob).join(" "), isSame } },
   );
 }
 
