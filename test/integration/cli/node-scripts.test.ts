@@ -31,7 +31,7 @@ function compareWithNode(t: TestContext, { sources, data = {}, timeZone = "UTC" 
   }
 
   const [script = ""] = Object.keys(sources);
-  const env = { ...process.env, LC_ALL: "en_US", TZ: timeZone, npm_config_offline: "true" };
+  const env = { ...process.env, LC_ALL: "en_US", TZ: timeZone };
   const expected = execFileSync(process.execPath, [script], { cwd, env, encoding: "utf8" });
 
   const inputs = [...new Set(Object.keys(data).map((name) => `--data=${name.split("/")[0]}`))];

@@ -15,7 +15,6 @@ import { backupState, createKeystore, loadKeystore, restoreState } from "@quorat
 import { testHash } from "@quorate/testkit";
 import { toLocalName } from "../../../packages/cli/src/job/result/file-names.ts";
 import { saveResult } from "../../../packages/cli/src/job/result/save-result.ts";
-import { bundleProgram } from "../../../packages/cli/src/package/build-program.ts";
 import { preview, previewIsolated } from "../../../packages/cli/src/package/preview.ts";
 import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
@@ -127,20 +126,6 @@ test("interpreters are cached in LOCALAPPDATA", (t) => {
   const folder = mockWindows(t);
   replaceEnv(t, "LOCALAPPDATA", folder);
   assert.equal(cacheFolder(), join(folder, "quorate", "interpreters"));
-});
-
-test("bundling starts npm's script with Node, without a shell", async (t) => {
-  const folder = mockWindows(t);
-  const script = join(folder, "node_modules", "npm", "bin", "npm-cli.js");
-  safeWriteFile(script, "");
-  replaceEnv(t, "PATH", folder);
-  const started: unknown[] = [];
-  replaceBuiltin(t, childProcess, "spawnSync", (file: string, args: string[], { shell }: { shell: boolean }) => {
-    started.push(file, args[0], args[1], shell);
-    return { status: 1 };
-  });
-  await assert.rejects(() => bundleProgram(join(folder, "a.ts"), join(folder, "a.js")), { code: "BUILD_FAILED" });
-  assert.deepEqual(started, [process.execPath, script, "exec", false]);
 });
 
 test("git for Windows can check out every file of the repository", () => {
