@@ -21,7 +21,7 @@ const saying = (text: string): Package =>
 
 /** The fields that are the same on every host. */
 function counted({ usage: { fuel, memoryBytes, outputBytes }, ...rest }: RunResult): unknown {
-  return { ...rest, usage: { fuel, memoryBytes, outputBytes } };
+  return { ...rest, trace: undefined, usage: { fuel, memoryBytes, outputBytes } };
 }
 
 /** Settles when a process is gone. */

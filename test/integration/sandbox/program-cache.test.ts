@@ -23,7 +23,7 @@ function getVote(result: RunResult): object {
   if (result.kind === "report") return { code: result.code };
 
   const { fuel, memoryBytes } = result.usage;
-  return { ...result, diagnostics: "", usage: { fuel, memoryBytes } };
+  return { ...result, diagnostics: "", trace: undefined, usage: { fuel, memoryBytes } };
 }
 
 /** Runs a package without a cache, with an empty one, and with a filled one. Returns whether it was cached. */

@@ -37,11 +37,11 @@ function assertFailed(result: RunResult, cause: FailureCause): void {
   assert.equal(result.cause, cause);
 }
 
-/** The fields that are the same on every host. */
+/** The fields that are the same on every host. Only a preview has `trace` and `observed`. */
 function counted(result: RunResult): unknown {
   const { usage, ...rest } = result;
   const { fuel, memoryBytes, outputBytes } = usage;
-  return { ...rest, usage: { fuel, memoryBytes, outputBytes } };
+  return { ...rest, trace: undefined, observed: undefined, usage: { fuel, memoryBytes, outputBytes } };
 }
 
 /** Processes of this process's children that run the engine's child, by their command lines. */
