@@ -35,8 +35,8 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
 ];
 
 /** Each launcher of one-file scripts that was ever released. */
-const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreievjihwrzia5xmqsud564fe3xubtw225e3e73ncs3pxwzy7vini24"];
-const PYTHON_LAUNCHERS: readonly string[] = ["bafkreidct6sd3ybxy7vwxezl6bdojccrvpavbdr5aodgjrhwhd53xlcmjm"];
+const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreihcojwwhraqba5wttfr6z72thuenlkvzxot27qykzccucf4tbwiri"];
+const PYTHON_LAUNCHERS: readonly string[] = ["bafkreifp4aj3ymoe3q6pqtt53mqws7zd6x6c4yfbivm2ekge2bnemesyje"];
 
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({
   title,

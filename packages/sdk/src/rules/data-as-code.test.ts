@@ -2,11 +2,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
 import { buildSync } from "esbuild";
+import { toPackage } from "../internal/encode-files.ts";
 import { packageScript } from "../jobs/package-script.ts";
 import { loadProgram } from "../load/load-program.ts";
+import { scriptPackage } from "../testing/script-package.ts";
 import { hashRules } from "./hash-rules.ts";
 
 const DATA = { "v.json": "", "v.txt": "" };
+
+/** The engine's own modules can be any file. */
+const withoutLauncher = (files: Readonly<Record<string, string>>) =>
+  toPackage({ manifest: { ...scriptPackage("").manifest, program: "main.js" }, files });
 
 function bundle(script: string): string {
   const stdin = { contents: `exports.a = ${script}` };
@@ -53,25 +59,30 @@ const SCRIPTS: Readonly<Record<string, Readonly<Record<string, readonly string[]
 
 for (const [program, groups] of Object.entries(SCRIPTS)) {
   test(`finds the data that ${program} could run, and not what it only reads`, async () => {
-    const { manifest, files } = await loadProgram({ program, files: { [program]: "", ...DATA } });
+    const source = { program, files: { [program]: "", ...DATA } };
+    const { manifest, files } = program === "main.js" ? withoutLauncher(source.files) : await loadProgram(source);
     for (const [expected, sources] of Object.entries(groups)) {
-      for (const source of sources) {
-        const { runnableData } = hashRules({ manifest, files: new Map(files).set(program, utf8(source)) });
-        assert.equal(runnableData.join(" "), expected, source);
+      for (const text of sources) {
+        const { runnableData } = hashRules({ manifest, files: new Map(files).set(program, utf8(text)) });
+        assert.equal(runnableData.join(" "), expected, text);
       }
     }
   });
 }
 
 test("finds data that a module or an environment variable loads", async () => {
-  const script = packageScript({
-    script: 'import "./lib.js"',
-    files: { "a.js": "", "lib.js": 'import "./v.txt"', ...DATA },
-  });
+  const script = withoutLauncher({ "main.js": 'import "./lib.js"', "a.js": "", "lib.js": 'import "./v.txt"', ...DATA });
   const lua = await loadProgram({
     program: "main.lua",
     files: { "main.lua": "", ...DATA },
     env: { LUA_INIT: "@v.txt" },
   });
-  for (const pkg of [script as typeof lua, lua]) assert.ok(hashRules(pkg).runnableData.includes("v.txt"));
+  for (const pkg of [script, lua]) assert.ok(hashRules(pkg).runnableData.includes("v.txt"));
+});
+
+test("with a launcher, only eval can run data", () => {
+  const list = (lib: string) =>
+    hashRules(toPackage(packageScript({ script: 'import "./lib.js"', files: { "lib.js": lib, ...DATA } })))
+      .runnableData;
+  assert.deepEqual([list('import "./v.json"; require(name)'), list("eval(text)")], [[], Object.keys(DATA)]);
 });

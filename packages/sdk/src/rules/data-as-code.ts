@@ -1,6 +1,7 @@
 // Finds scripts that could run a data file, whose content no requirement covers. It searches their text, comments
 // included, and matches too much rather than too little. The rules hash doesn't depend on it, so it can be refined.
 import { isDataFile } from "../certificates/data-files.ts";
+import { isLauncher } from "../certificates/interpreters.ts";
 import { type IdentifiedJob, listDataFiles } from "./coverage.ts";
 import { listProjectCode } from "./project-code.ts";
 
@@ -72,7 +73,8 @@ export function listRunnableData(job: IdentifiedJob): readonly string[] {
   if (projectCode === undefined && Object.keys(manifest.env).some((name) => LOADER_VARIABLE.test(name))) return data;
 
   const language = program.language.split(" ")[0] as string;
-  const loaders = projectCode !== undefined && language === "JavaScript" ? [EVAL] : LOADERS[language];
+  const isLaunched = projectCode !== undefined || isLauncher(manifest.shared?.[manifest.program]?.cid ?? "");
+  const loaders = isLaunched && language === "JavaScript" ? [EVAL] : LOADERS[language];
   if (loaders === undefined) return [];
 
   const read = (name: string): string => new TextDecoder().decode(files.get(name));

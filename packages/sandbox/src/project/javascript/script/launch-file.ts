@@ -40,7 +40,9 @@ export function launch(compiler: string): void {
     };
   }
 
-  const files = quorate.files.names().filter((name) => name === script || /\.[cm]?js$/.test(name));
+  // An encoded name could stand for the script's, and readers may not see that file.
+  const modules = quorate.files.names().filter((name) => /\.[cm]?js$/.test(name) && decodeName(name) !== script);
+  const files = [script, ...modules];
   const entry = `/project/${script}`;
   launchProject({ language: "javascript", entry, cwd: "/project", folders: [], files: files.map(describe) }, args);
 }

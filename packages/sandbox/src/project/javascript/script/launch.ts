@@ -73,9 +73,10 @@ export function launch(given: JavaScriptProject, args: readonly string[] = quora
 function adaptEntry(entry: JavaScriptFile, code: string): readonly JavaScriptFile[] {
   if (entry.bindings === undefined) return [entry];
 
-  // In a bundle, an ES module holds CommonJS, which asks for Node's modules by `require`.
+  // In a bundle, an ES module holds CommonJS, which asks for other modules by `require`.
+  const head = `require=globalThis.require("module").createRequire(${JSON.stringify(encodeURI(entry.path))});`;
   return [
-    { ...entry, code: `require=globalThis.require;${code}` },
+    { ...entry, code: head + code },
     { path: IMPORTER, code: "module.exports=__quorate.import", links: [["import", entry.path, entry.path]] },
   ];
 }
