@@ -13,7 +13,7 @@ import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getRelayClient } from "../network/relay-client.ts";
-import { loadPackage } from "../package/load-package.ts";
+import { type LoadHooks, loadPackage } from "../package/load-package.ts";
 import type { PackageOptions } from "../package/package-options.ts";
 import { checkStartup, reportVersions, tryProgram } from "../package/preview.ts";
 import { decodeResult, type InputOptions, parseInput } from "./abi-options.ts";
@@ -48,7 +48,7 @@ export async function publishProgram(
 ): Promise<void> {
   const { output, signal } = context;
   const jobOrders = requireJobOrders(context);
-  const { program, blocks } = await loadOrderProgram(context, path, options);
+  const { program, blocks } = await loadOrderProgram(context, path, options, { isPublic: true });
   // It may fail on this input, which is valid JSON so that a SyntaxError can only be the program's own.
   const pkg = withOrderInput(program, utf8("0"));
   const result = await checkStartup(pkg, signal);
@@ -84,10 +84,11 @@ async function loadOrderProgram(
   context: Context,
   path: string,
   options: ProgramOptions,
+  hooks?: LoadHooks,
 ): Promise<{ readonly program: OrderProgram; readonly blocks: readonly Block[] }> {
   const { runtime, data, arg, env, wallTime, memory, fuel, output = String(MAX_ORDER_RESULT_BYTES) } = options;
   const chosen = omitUndefined({ runtime, data, arg, env, wallTime, memory, fuel, output });
-  const pkg = await loadPackage(path, chosen, context.home);
+  const pkg = await loadPackage(path, chosen, context.home, false, hooks);
   if (pkg.sends !== undefined) context.output.step(pkg.sends);
   for (const text of pkg.notes ?? []) context.output.warn(text);
   reportVersions({ pkg }, context.output);

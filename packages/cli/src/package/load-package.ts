@@ -41,7 +41,10 @@ export type ProgramOptions = PackageOptions &
     readonly isAnnounced?: boolean | undefined;
   };
 
-export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
+export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks"> & {
+  /** Whether everyone will read the package. */
+  readonly isPublic?: boolean;
+};
 
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.

@@ -6,6 +6,8 @@ import type { FittedRun } from "./fit-limits.ts";
 export type Doubt = {
   /** The package with it, for this computer alone. */
   readonly supply: (pkg: Package) => Package;
+  /** What to compare that with, if the first run would differ in a way that is no fault. */
+  readonly control?: ((pkg: Package) => Package) | undefined;
   /** What is lacking, and what to do. */
   readonly message: string;
 };

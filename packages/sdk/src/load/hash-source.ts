@@ -1,12 +1,13 @@
 // Saved runs hold these hashes. Never change the hash of a source that was valid before.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, resolve } from "node:path";
 import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
 import { toRelative } from "./project/disk.ts";
-import { findLanguage } from "./project/language.ts";
+import { toRealPath } from "./project/local-files.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
@@ -41,7 +42,7 @@ export async function hashNamed(
   return onDisk && hashWithFiles(source, onDisk, findProgram(program) === undefined ? ready?.sha256 : undefined);
 }
 
-/** Makes a source's hash of that. If the call says `project`, or doesn't name all code, every file that was read counts. */
+/** Makes a source's hash of that. If the call says `project`, or its names don't cover all, every file that was read counts. */
 export async function hashCollected(
   source: ProgramSource,
   named: string | undefined,
@@ -50,7 +51,21 @@ export async function hashCollected(
   if (collected === undefined) return named;
 
   const { hasUnnamedCode } = await import("./project/collect-project.ts");
-  return source.project || hasUnnamedCode(collected) ? hashWithFiles(source, hashReads(collected)) : named;
+  const isNamedEnough = !source.project && !hasUnnamedCode(collected) && isAllListed(source, collected);
+  return isNamedEnough ? named : hashWithFiles(source, hashReads(collected));
+}
+
+/** Whether the hash of the named files covers all that was read, but the `package.json` that any folder may have. */
+function isAllListed(source: ProgramSource, { layout }: CollectedProject): boolean {
+  try {
+    const listed = new Set(listPaths(source, undefined).flatMap((path) => [resolve(path), toRealPath(resolve(path))]));
+    const isListed = (path: string): boolean =>
+      listed.has(path) || (basename(path) === "package.json" && !layout.data.has(path));
+    return layout.folders.length === 0 && [...layout.disk.reads.keys()].every(isListed);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    return false;
+  }
 }
 
 /**
@@ -80,9 +95,10 @@ function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly string[
   return hashJson({ ...given, added });
 }
 
-/** Undefined for a program that imports nothing from this computer, and for one that `loadProgram` will refuse. */
+/** Undefined for a ready program, for given files alone, and for a call that `loadProgram` will refuse. */
 async function collectOnDisk(source: ProgramSource): Promise<CollectedProject | undefined> {
-  if (source.localFiles === false || (findLanguage(source) === "other" && !source.project)) return undefined;
+  const { program, files = {}, localFiles } = source;
+  if (localFiles === false || !(Object.hasOwn(files, program) || existsSync(program))) return undefined;
 
   const [{ collectProject }, { readLayout }] = await Promise.all([
     import("./project/collect-project.ts"),

@@ -100,3 +100,14 @@ for (const [what, name, content, expected] of [
     assert.equal(needsSecretWarning(name, utf8(content)), expected);
   });
 }
+
+test("code holds a secret if it sets a key, a token or a URL's password, and not for a label or an address", () => {
+  const holds = (text: string): boolean => needsSecretWarning("a.py", new TextEncoder().encode(text));
+  const secret = [
+    `DEPLOYER_KEY = "0x${"1".repeat(64)}"`,
+    `GH_TOKEN = "${"a".repeat(36)}"`,
+    '"postgres://app:made-up@db"',
+  ];
+  const ordinary = ['{"password": "Password"}', `PAY_TOKEN = "0x${"1".repeat(40)}"`, 'f"postgres://app:{word}@db"'];
+  assert.deepEqual([...secret, ...ordinary].filter(holds), secret);
+});

@@ -32,8 +32,17 @@ const STATE_CONFIG = /^\s*\{\s*"version":\s*1,\s*("(network|account)":\s*"[^"]*"
 const STATE_ENTRY =
   /^((config|trust|workers)\.json|keys|jobs|job-inputs|workflows|runs|sdk|sending|links|maps|markets|queries|subject|provider|domain|relay)$/;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----/;
-const ASSIGNED_SECRET =
-  /((password|secret|mnemonic|(private|api)_?key)\w*|(access|refresh)_?token)["']?\s*[:=]\s*["'][^"'\n]{6,}["']/i;
+/** A setting that is named like a secret and isn't a label, a long key or token, and a URL with a password. */
+const ASSIGNED_SECRET = new RegExp(
+  [
+    /((password|secret|mnemonic|(private|api)_?key)\w*|(access|refresh)_?token)["']?\s*[:=]\s*["'](?!\2:? ?["'])[^"'\n]{6,}["']/,
+    /_key["']?\s*[:=]\s*["'](0x)?[0-9a-f]{64}["']|_token["']?\s*[:=]\s*["'](?!0x)[\w.-]{24,}["']/,
+    /\w:\/\/\w+:[^\s"'@/{$<]{3,}@\w/,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+  "i",
+);
 /** Keys and settings are small. */
 const MAX_SEARCHED_BYTES = 65_536;
 

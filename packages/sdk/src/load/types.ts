@@ -110,4 +110,6 @@ export type LoadContext = LoadOptions & {
   readonly spelling: OptionSpelling;
   /** The program folder that the program starts in, in place of the working directory. */
   readonly folder?: string | undefined;
+  /** Whether everyone will read the package, so that the call has to name each of its own modules. */
+  readonly isPublic?: boolean | undefined;
 };

@@ -5,7 +5,7 @@ import { buildManifest } from "@quorate/testkit";
 import { loadProgram } from "../../load/load-program.ts";
 import { isSameWork } from "./same-work.ts";
 
-test("a bundle is the same work as its project, unless the name, the arguments or the data differ", async () => {
+test("a bundle is the same work as its project, unless the arguments or the data differ", async () => {
   const manifest = buildManifest({
     engine: { name: "quickjs", version: "0.32.0+9" },
     program: "my_sum.js",
@@ -19,7 +19,7 @@ test("a bundle is the same work as its project, unless the name, the arguments o
     return isSameWork(paid, await loadProgram({ program, args, files: given, localFiles: false }));
   };
   assert.equal(await isSame("src/my sum.ts", ["1"], "2"), true);
-  assert.equal(await isSame("src/other.ts", ["1"], "2"), false);
+  assert.equal(await isSame("src/other.ts", ["1"], "2"), undefined);
   assert.equal(await isSame("src/my sum.ts", ["2"], "2"), false);
   assert.equal(await isSame("src/my sum.ts", ["1"], "4"), false);
 });

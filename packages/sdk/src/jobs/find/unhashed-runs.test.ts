@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
+import { toPackage } from "../../internal/encode-files.ts";
 import { CALL_HASH, DRAFT, OTHER_PACKAGE, setUpRuns } from "../../testing/saved-runs.ts";
 import { scriptPackage } from "../../testing/script-package.ts";
 import { JOB, OTHER_JOB, Phase } from "../../testing/unpaid-jobs.ts";
@@ -69,7 +70,7 @@ test("paid jobs stop the calls that have begun, which name them all, and no late
   assert.equal(await stop("job"), undefined);
 });
 
-test("an earlier loader's hash stops custom code that could be its call, once, and no other work", async () => {
+test("an earlier loader's hash stops custom code that could be its call, until its package is gone, and no other work", async (t) => {
   const { client, save, saveBatch, stop, update } = await setUp();
   const released = { callHash: "d".repeat(32), loader: undefined };
   const [job, batch] = [await save(released), await saveBatch(released)];
@@ -87,8 +88,15 @@ test("an earlier loader's hash stops custom code that could be its call, once, a
     for (const unrelated of [other, { ...own, package: ready }, { ...own, package: wasm }])
       assert.equal(await stop(kind, client, undefined, unrelated), undefined);
 
+    const fetching = t.mock.method(client.requester, "fetchPackage", async () => DRAFT.package);
+    const withData = { manifest, files: new Map([...toPackage(DRAFT.package).files, ["a.csv", Uint8Array.of(1)]]) };
+    assert.equal(await stop(kind, client, undefined, { ...own, package: withData }), undefined);
+    for (const _ of [1, 2]) assert.equal(await stop(kind, client, undefined, own), toSavedId(key));
+
+    fetching.mock.mockImplementation(() => Promise.reject(new Error("gone")));
     assert.equal(await stop(kind, client, undefined, own), toSavedId(key));
     assert.equal(await stop(kind, client, undefined, own), undefined);
+    fetching.mock.restore();
   }
 });
 

@@ -75,7 +75,7 @@ async function mayRepeat({ keyStore }: JobClient, call: Call, run: RunState): Pr
   return record.requirements.engine.name === engine.name && (run.split !== undefined || record.label === call.label);
 }
 
-/** Whether an earlier loader's run is the call's work. Undefined without a hash, or if no relay has its package. */
+/** Whether an earlier loader's run is the call's work. Undefined if it has no hash, or its package doesn't tell. */
 async function compareWork(
   { requester }: JobClient,
   call: Call,

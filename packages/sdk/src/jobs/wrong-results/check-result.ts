@@ -56,8 +56,9 @@ export async function settleDoubts({ pkg, result, doubts = [] }: CheckedRun, run
   const open: Doubt[] = [];
   for (const doubt of doubts) {
     const supplied = await run(doubt.supply(pkg), {});
-    if (supplied.kind === "report") open.push(doubt);
-    else if ((await compareRuns(result, supplied)) !== undefined)
+    const control = doubt.control === undefined ? result : await run(doubt.control(pkg), {});
+    if (supplied.kind === "report" || control.kind === "report") open.push(doubt);
+    else if ((await compareRuns(control, supplied)) !== undefined)
       throw new FatalError(
         "PROJECT_INCOMPLETE",
         `${doubt.message}\nIts result depends on that. Nothing was requested or paid.`,

@@ -37,9 +37,13 @@ export async function collectProject(layout: Layout, spelling: OptionSpelling): 
 }
 
 /** Whether a job gets code that the call doesn't name. */
-export function hasUnnamedCode({ layout, code, dependencies }: CollectedProject): boolean {
-  const isNamed = (file: string): boolean => file === layout.entry || file === layout.helper || layout.data.has(file);
-  return dependencies.length > 0 || ![...code].every(isNamed);
+export function hasUnnamedCode(collected: CollectedProject): boolean {
+  return collected.dependencies.length > 0 || listUnnamedModules(collected).length > 0;
+}
+
+/** The project's own files that only an import brings. */
+export function listUnnamedModules({ layout: { entry, helper, data }, code }: CollectedProject): readonly string[] {
+  return [...code].filter((file) => file !== entry && file !== helper && !data.has(file));
 }
 
 /** A program that brings no other code. */

@@ -15,11 +15,11 @@ import type { Layout } from "./layout.ts";
 import { listNames, stat } from "./local-files.ts";
 import { toPackagePath } from "./package-path.ts";
 
-const VARIABLE = /\b(?:environ(?:\.get)?|getenv|process\.env)(?:\.|[[(]\s*["'`])([A-Za-z_]\w*)/g;
+const READS_VARIABLES = /\b(environ|getenv|ENV)\b|\b(process|quorate)\.env\b|\benv\b[^;\n]*= *process\b/;
 /** These describe this computer, which no job has. */
 const PLACES = ["HOME", "PATH", "PWD", "TMPDIR"];
 const STANDARD_INPUT =
-  /\b(sys|process)\.stdin\b|(?<![.\w])input\(|\breadFileSync\(\s*0\b|\/dev\/stdin|\binput\.(text|bytes)\(/;
+  /\b(sys|process)\.stdin\b|(?<![.\w])input\(|\breadFileSync\(\s*0\b|\/dev\/stdin|\binput\.(text|bytes)\(|\bio\.(read|lines)\(|\bSTDIN\b|\$stdin\b|\bgets\b/;
 /** A file's start is enough to show whether a program reads it. */
 const SAMPLE_BYTES = 131_072;
 const MAX_SAMPLES = 200;
@@ -35,7 +35,11 @@ export function isDoubtful({ kind, path }: Gap, { top, language }: Layout): bool
 export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: OptionSpelling): readonly Doubt[] {
   const isOrdinary = (path: string): boolean =>
     !isHidden(basename(path)) && !isSecretFile(basename(path), path) && !describesFolder(path);
-  const listed = gaps.flatMap(({ path, names = [] }) => names.map((name) => join(path, name))).filter(isOrdinary);
+  const unsent = gaps.flatMap(({ path, names = [] }) => names.map((name) => join(path, name)));
+  const { leftOut = [], other = [] } = Object.groupBy(unsent, (path) =>
+    layout.leftOut.has(resolve(path)) ? "leftOut" : "other",
+  );
+  const listed = other.filter(isOrdinary);
   const hidden = gaps.flatMap(({ kind, path }) => (kind === "unsent" ? path : []));
 
   const doubts = [
@@ -46,14 +50,22 @@ export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: O
         `Send what it should read, as with ${spellData(listed[0] ?? "", spelling)}, and move the rest away.`,
     },
     {
+      paths: leftOut,
+      message:
+        `The program would read ${formatNames(leftOut)}, which may hold a secret and wasn't sent. ` +
+        `Move that away, or if it's no secret, name it with ${spelling.option("data")}.`,
+      // A name that is missing from a listing is what the user was told. Only content counts.
+      control: (pkg: Package) => withSamples(pkg, leftOut, layout, 0),
+    },
+    {
       paths: hidden,
       message:
         `The program looks for ${formatNames(hidden)}, which is hidden, and so wasn't sent. ` +
         `Providers can read all that they get, so pass only what is no secret, with ${spelling.option("env")} or ${spelling.option("args")}.`,
     },
   ];
-  return doubts.flatMap(({ paths, message }) =>
-    paths.length === 0 ? [] : { message, supply: (pkg: Package) => withSamples(pkg, paths, layout) },
+  return doubts.flatMap(({ paths, ...doubt }) =>
+    paths.length === 0 ? [] : { ...doubt, supply: (pkg: Package) => withSamples(pkg, paths, layout) },
   );
 }
 
@@ -63,7 +75,8 @@ export function findShellDoubts(
   { manifest }: Package,
   spelling: OptionSpelling,
 ): readonly Doubt[] {
-  if (layout.language === "other" || isBuilt) return [];
+  const isCompiled = layout.language === "other" && manifest.shared === undefined;
+  if (isCompiled || isBuilt) return [];
 
   const own = [...code].filter((file) => file !== layout.helper && !file.endsWith(".json"));
   const text = own.map((file) => layout.disk.readText(file)).join("\n");
@@ -71,8 +84,10 @@ export function findShellDoubts(
 
   // biome-ignore lint/plugin: only a local run gets them, to show whether the program needs what this shell has.
   const shell = process.env;
-  const names = [...new Set(Array.from(text.matchAll(VARIABLE), ([, name = ""]) => name))];
-  const lost = names.filter((name) => shell[name] && !Object.hasOwn(manifest.env, name) && !PLACES.includes(name));
+  const names = READS_VARIABLES.test(text) ? [...new Set(text.match(/\b[A-Za-z]\w*/g))] : [];
+  const lost = names.filter(
+    (name) => Object.hasOwn(shell, name) && !Object.hasOwn(manifest.env, name) && !PLACES.includes(name),
+  );
   if (lost.length > 0) {
     const env = { ...manifest.env, ...Object.fromEntries(lost.map((name) => [name, shell[name] as string])) };
     doubts.push({
@@ -98,7 +113,7 @@ function describesFolder(path: string): boolean {
 }
 
 /** Adds the start of each file, and of the first ones in each folder. */
-function withSamples(pkg: Package, paths: readonly string[], { cwd, language }: Layout): Package {
+function withSamples(pkg: Package, paths: readonly string[], { cwd, language }: Layout, bytes = SAMPLE_BYTES): Package {
   const files = new Map(pkg.files);
   const most = Math.min(MAX_FILES, files.size + MAX_SAMPLES);
 
@@ -112,18 +127,18 @@ function withSamples(pkg: Package, paths: readonly string[], { cwd, language }: 
 
     const name = toRelative(cwd, path);
     const fits = isSafeFileName(language === "other" ? name : encodeName(name));
-    const sample = found?.isFile() && fits ? readStart(path) : undefined;
+    const sample = found?.isFile() && fits ? readStart(path, bytes) : undefined;
     if (sample !== undefined) files.set(language === "other" ? name : toPackagePath(name), sample);
   }
   return { manifest: pkg.manifest, files };
 }
 
 /** Undefined for a file that can't be read, which a native run couldn't read either. */
-function readStart(path: string): Uint8Array | undefined {
+function readStart(path: string, bytes: number): Uint8Array | undefined {
   try {
     const file = openSync(path, "r");
     try {
-      const sample = new Uint8Array(SAMPLE_BYTES);
+      const sample = new Uint8Array(bytes);
       return sample.slice(0, readSync(file, sample));
     } finally {
       closeSync(file);

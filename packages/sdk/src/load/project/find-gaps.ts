@@ -183,8 +183,7 @@ class GapFinder {
   }
 
   #checkListing(folder: string, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {
-    const { leftOut } = this.#project.layout;
-    const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path) && !leftOut.has(path);
+    const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path);
     const names = listNames(folder).filter((name) => name !== "__pycache__" && isMissing(join(folder, name)));
     return names.length === 0 ? [] : [{ kind: "listed", path: this.#sent.show(folder), names }];
   }

@@ -31,6 +31,8 @@ export type Layout = {
   /** The folders of `PYTHONPATH`. */
   readonly searchPath: readonly string[];
   readonly data: ReadonlySet<string>;
+  /** The data that the call gives by its content. */
+  readonly inMemory: ReadonlySet<string>;
   /** The files and folders that the call names, by the path that the program has them at. */
   readonly named: ReadonlyMap<string, string>;
   /** The empty folders among the data. Any other is there anyway, so naming it doesn't change the package. */
@@ -58,10 +60,11 @@ export function giveLayout(source: ProgramSource, language: Language): Layout {
   const stdin = source.stdin === undefined ? undefined : encodeFiles(source.files ?? {}).get(source.stdin);
   return {
     ...{ disk, language, cwd, top: cwd, entry },
-    helper: giveHelper(disk, language, entry),
+    helper: source.project ? undefined : giveHelper(disk, language, entry),
     isAsNative: source.project === true,
     searchPath: listSearched(source, language).map((name) => placeName(cwd, name)),
     data: new Set(given.map(([path]) => path).sort()),
+    inMemory: new Set(given.map(([path]) => path)),
     named: new Map(),
     folders: [],
     stdin: stdin && { path: resolve(cwd, source.stdin as string), content: stdin },

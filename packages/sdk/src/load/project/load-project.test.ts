@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import { test } from "node:test";
 import { fromUtf8, type Package, readProgramResult, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
+import { encodeName } from "@quorate/sandbox/internal/project";
 import { identifyProgram } from "../../certificates/identify-program.ts";
 import { checkPreview } from "../../jobs/check-preview.ts";
 import { packageScript } from "../../jobs/package-script.ts";
@@ -198,11 +199,52 @@ test("a listed folder, a hidden file, a variable and standard input stop only a 
     [tables, /doesn't find in\/README\.md and in\/b\.csv/],
     ['fs.readdirSync("..").includes("above.csv")', /doesn't find \.\.\/above\.csv/],
     ['fs.existsSync(".env")', /\.env, which is hidden/],
-    ["process.env.RATE", /Your shell sets RATE/],
+    ["(({ RATE }) => RATE)(process.env)", /Your shell sets RATE/],
     ["fs.readFileSync(0).length", /empty without stdin/],
     ['(() => { try { require("child_process").execSync("ls") } catch {} })()', /uses child_process\.execSync/],
   ] as const)
     await assert.rejects(show(expression), { code: "PROJECT_INCOMPLETE", message });
+});
+
+test("a file that is left out as a secret stops a script that reads it, and not one that only lists it", async (t) => {
+  enterProject(t, { "in/a.csv": "1", "in/secret-santa.csv": "2" });
+  const each = (expression: string) => {
+    const code = `const fs = require("fs"); print(fs.readdirSync("in").map((name) => ${expression}).join())`;
+    return preview({ program: "a.js", files: { "a.js": code }, data: "in" });
+  };
+
+  assert.equal((await each("name")).text, "a.csv\n");
+  await assert.rejects(each('fs.readFileSync("in/" + name)'), { message: /would read in\/secret-santa\.csv/ });
+});
+
+test("no encoded file replaces the script that a certificate names", async () => {
+  for (const program of ["tally.js", "tally.py"]) {
+    const { manifest, files } = await loadProgram({ program, files: { [program]: "print(1)" }, localFiles: false });
+    const forged = new Map([...files, [encodeName(program), utf8("print(2)")]]);
+    assert.equal((await run({ manifest, files: forged })).text, "1\n");
+  }
+});
+
+test("data can take the name that another data file has on the disk", async (t) => {
+  enterProject(t, { "a.js": 'print(["a", "b"].map(quorate.files.text).join(), quorate.input.text())', a: "1", c: "2" });
+  assert.equal((await preview({ program: "a.js", data: ["a=c", "b=a"], stdin: "a" })).text, "2,1 1\n");
+});
+
+test("a package's type makes a script on the disk strict, and doesn't apply to files from memory", async (t) => {
+  const strict = "try { Object.freeze({}).a = 1; print(1) } catch { print(2) }";
+  enterProject(t, { "package.json": '{ "type": "module" }', "a.js": strict });
+
+  assert.equal((await preview({ program: "a.js" })).text, "2\n");
+  const files = { "b.js": 'print(require("./c.js"))', "c.js": "module.exports = 3" };
+  assert.equal((await preview({ program: "b.js", files })).text, "3\n");
+});
+
+test("a public package has only the modules that the call names", async (t) => {
+  enterProject(t, { "a.js": 'require("./b.js")', "b.js": "" });
+  const options = { spelling: SOURCE_SPELLING, isPublic: true };
+
+  await assert.rejects(loadProgram({ program: "a.js" }, options), { code: "USAGE_FILE", message: /\["b\.js"\]/ });
+  assert.ok((await loadProgram({ program: "a.js", data: "b.js" }, options)).files.has("quorate-project.js"));
 });
 
 test("a module with a password is only sent if it's named", async (t) => {
@@ -215,11 +257,17 @@ test("a module with a password is only sent if it's named", async (t) => {
   assert.equal((await preview({ program: "a.js", data: "settings.js" })).text, "1\n");
 });
 
-test("a call's hash covers the modules that it doesn't name", async (t) => {
-  enterProject(t, { "a.js": 'require("./b.js")', "b.js": "1" });
-  const before = await hashSource({ program: "a.js" });
-  writeFileSync("b.js", "2");
-  assert.notEqual(await hashSource({ program: "a.js" }), before);
+test("a call's hash covers each file that is sent, however it's reached", async (t) => {
+  const changed = ["b.js", "in/year=2026/a.csv", "old/a.csv"];
+  const files = Object.fromEntries(changed.map((name) => [name, "1"]));
+  enterProject(t, { ...files, "a.js": 'require("./b.js")', "a.lua": "", "linked/latest": { link: "../old" } });
+
+  const sources = [{ program: "a.js" }, { program: "a.lua", data: "in" }, { program: "b.js", data: "linked" }];
+  for (const [at, source] of sources.entries()) {
+    const before = await hashSource(source);
+    writeFileSync(changed[at] as string, "2");
+    assert.notEqual(await hashSource(source), before, changed[at]);
+  }
 });
 
 test("a built script runs without its modules, and a missing package stops the build", async (t) => {

@@ -1,12 +1,14 @@
+import { FatalError, shellWord } from "@quorate/core/internal";
 import { carryProjectCheck, NOT_CHECKED } from "../../jobs/project-check.ts";
 import { cacheFolder } from "../cache-folder.ts";
 import { convertTables } from "../convert-tables.ts";
-import type { LoadContext, LoadedProgram, ProgramSource } from "../types.ts";
+import type { LoadContext, LoadedProgram, OptionSpelling, ProgramSource } from "../types.ts";
 import { checkRun, type Findings, type SeenRun } from "./check-run.ts";
 import { chooseInterpreter } from "./choose-interpreter.ts";
-import { type CollectedProject, collectProject, hasUnnamedCode } from "./collect-project.ts";
+import { type CollectedProject, collectProject, hasUnnamedCode, listUnnamedModules } from "./collect-project.ts";
 import { compareWithDisk } from "./compare-with-disk.ts";
 import { describeSent } from "./describe-sent.ts";
+import { toRelative } from "./disk.ts";
 import { packGivenFiles } from "./pack-given-files.ts";
 import { packProject } from "./pack-project.ts";
 import { findProjectWarnings } from "./project-warnings.ts";
@@ -26,6 +28,7 @@ export async function loadProject(source: ProgramSource, context: LoadContext): 
   if (source.localFiles === false) return await convertTables(await packGivenFiles(source, options), source, context);
 
   const collected = await collectProject(readLayout(source, context), spelling);
+  if (context.isPublic) requireNamed(collected, spelling);
   const interpreter = await chooseInterpreter(collected, source, options);
   const { pkg, program } = packProject(collected, source, { interpreter, spelling });
 
@@ -42,4 +45,15 @@ export async function loadProject(source: ProgramSource, context: LoadContext): 
     ...(isListed && { sends: describeSent(collected, tasks) }),
     collected,
   };
+}
+
+function requireNamed(collected: CollectedProject, spelling: OptionSpelling): void {
+  const names = listUnnamedModules(collected).map((file) => shellWord(toRelative(process.cwd(), file)));
+  if (names.length === 0) return;
+
+  throw new FatalError(
+    "USAGE_FILE",
+    "Everyone could read the modules that the program imports, forever. Nothing was published. " +
+      `If they hold no secret, add ${spelling.option("data", names.sort().join(" "))}.`,
+  );
 }

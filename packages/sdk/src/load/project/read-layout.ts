@@ -51,6 +51,10 @@ export function readLayout(source: ProgramSource, context: Pick<LoadContext, "sp
   ];
   requirePackageSize([...new Set(read.map((path) => toRelative(process.cwd(), path)))], encodeFiles(given));
 
+  // A file can get the name that another one has here, so all are read before any is placed.
+  const stdin = readStdin(source, disk, start);
+  const contents = new Map(files.map((each) => [each.source, disk.read(each.source)]));
+
   const sources = new Map<string, string>();
   for (const { path, source: file } of files) {
     const isOtherEntry = path === typedEntry && toRealPath(file) !== toRealPath(path) && existsSync(path);
@@ -60,7 +64,7 @@ export function readLayout(source: ProgramSource, context: Pick<LoadContext, "sp
     }
 
     sources.set(path, file);
-    disk.give(path, disk.read(file));
+    disk.give(path, contents.get(file) as Uint8Array);
     leftOut.delete(path);
   }
   for (const [path, content] of inMemory) disk.give(path, content);
@@ -79,11 +83,12 @@ export function readLayout(source: ProgramSource, context: Pick<LoadContext, "sp
   return {
     ...{ disk, language, cwd, top, entry, searchPath, data, leftOut },
     computer: THIS_COMPUTER,
-    helper: giveHelper(disk, language, entry),
+    helper: source.project ? undefined : giveHelper(disk, language, entry),
     isAsNative: source.project === true,
+    inMemory: new Set(inMemory.map(([path]) => path)),
     named: new Map(named.map((each) => [each.path, each.source])),
     folders: [...namedFolders].filter((folder) => !parents.has(folder)),
-    stdin: readStdin(source, disk, start),
+    stdin,
   };
 }
 

@@ -26,6 +26,8 @@ const INSTALLERS = {
 };
 /** Above the last line of any dependency, which has no offset. */
 const FIRST_LINE_OFFSET = 100_000;
+/** Shows which kind of module a file is. */
+const MODULE_WORD = /^\s*(import|export)\b|\brequire\(|\bmodule\.exports\b/m;
 /** The sandbox compiles a one-file script itself, which for a longer one would take more than a second. */
 const MAX_ONE_FILE_CHARACTERS = 131_072;
 
@@ -132,11 +134,15 @@ class Collector {
   /** Its launcher only finds a file by a relative path, and has no TypeScript. */
   #listOneFile(): Collected["oneFile"] {
     const { entry, helper, cwd, disk } = this.#layout;
-    const { script = "", links } = this.#modules.get(entry) as Module;
+    const { script = "", links, bindings } = this.#modules.get(entry) as Module;
     const others = [...this.#modules.keys()].filter((file) => file !== entry);
     const isAlone =
       others.every((file) => file === helper) && links.every(([, specifier]) => specifier.startsWith("."));
     if (!isAlone || script.length > MAX_ONE_FILE_CHARACTERS) return undefined;
+
+    // The launcher has no package.json to tell it that the script is strict, which only such code can notice.
+    const isStrictByType = bindings !== undefined && !/\.m[jt]s$/.test(entry) && !MODULE_WORD.test(script);
+    if (isStrictByType && /\b(arguments|catch|eval|this)\b/.test(script)) return undefined;
 
     const name = toRelative(cwd, entry).replace(/\.([cm]?)tsx?$/, ".$1js");
     const content = TYPESCRIPT.test(entry) ? utf8(script) : disk.read(entry);
@@ -153,7 +159,7 @@ class Collector {
       return { error: `${this.#locate(file)} is compiled, so it can't run in the sandbox`, links: [] };
 
     const source = this.#layout.disk.readText(file) as string;
-    const type = this.#resolver.findScope(dirname(file))?.manifest.type;
+    const type = this.#findType(file);
     const translate = TYPESCRIPT.test(file) ? await this.#loadTypeScript(file) : undefined;
 
     let compiled: CompiledModule;
@@ -164,6 +170,14 @@ class Collector {
       return { error: `${this.#locate(file).slice(ROOT.length + 1)} can't run: ${error.message}`, links: [] };
     }
     return { ...compiled, links: this.#link(file, compiled.requests) };
+  }
+
+  /** A file from memory isn't part of the package that its caller happens to run in. */
+  #findType(file: string): string | undefined {
+    const { inMemory, isAsNative } = this.#layout;
+    const scope = this.#resolver.findScope(dirname(file));
+    const isForeign = scope !== undefined && inMemory.has(file) && !inMemory.has(join(scope.folder, "package.json"));
+    return isForeign && !isAsNative ? undefined : scope?.manifest.type;
   }
 
   /** Its parser takes longer to load than a short script takes to run. */
