@@ -250,7 +250,7 @@ function oneFileLaunchers(): string {
 /*!
 ${licenses}
 */
-/** A whole program. Its compiler is text, since most CommonJS needs none. */
+/** A whole program. Its compiler is text, since most scripts need none. */
 export const JAVASCRIPT_FILE_LAUNCHER: string = ${JSON.stringify(`${launcher}\nlaunch(${JSON.stringify(compiler)});\n`)};
 /** What follows the Python launcher in place of a project's code. */
 export const PYTHON_FILE_CALL: string = ${JSON.stringify(`\n${readPython("launch_file.py")}`)};

@@ -35,7 +35,7 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
 ];
 
 /** Each launcher of one-file scripts that was ever released. */
-const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreihcojwwhraqba5wttfr6z72thuenlkvzxot27qykzccucf4tbwiri"];
+const JAVASCRIPT_LAUNCHERS: readonly string[] = ["bafkreiekyjar6ckf2ancifssdmumlurrjzlj3insmqdlbbodupqt6ysogq"];
 const PYTHON_LAUNCHERS: readonly string[] = ["bafkreifp4aj3ymoe3q6pqtt53mqws7zd6x6c4yfbivm2ekge2bnemesyje"];
 
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({

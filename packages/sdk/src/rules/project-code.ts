@@ -9,7 +9,7 @@ import { sha256 } from "viem";
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x9cc231f8f4e74404abda1f1253514303f3f2c43938f15e0bf818e055ac4c77fc",
   "0x1a8faab465b5b114ff21895ff59cecef7b464185bc92a54245b53f9dbac27393",
-  "0x58b3d74dc695054f9c078d48dcf33059e9d7e91262f8615e1fb87e14bfa330e0",
+  "0x54917ce3c896c860a5d7d28a626ba6e85b0d032184394c86df1ba9394e41aa65",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

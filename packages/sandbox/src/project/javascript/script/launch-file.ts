@@ -1,12 +1,11 @@
 // Runs a script that is a file of its package. It's compiled here, so that what a reader sees is what has run.
-import type { CompiledModule, compileModule } from "../../compile/compile-module.ts";
+import type { compileModule } from "../../compile/compile-module.ts";
+import { compileSimple, type SimpleModule } from "../../compile/compile-simple.ts";
 import { decodeName } from "../../file-names.ts";
 import type { JavaScriptFile } from "../../types.ts";
 import { quorate } from "../engine.ts";
 import { decodeText } from "../file-tree.ts";
 import { launch as launchProject } from "./launch.ts";
-
-type Compiled = Pick<CompiledModule, "code" | "bindings">;
 
 /** As a project's first file has, so that its lines stand out in a stack trace. */
 const LINE_OFFSET = 100_000;
@@ -16,9 +15,10 @@ export function launch(compiler: string): void {
   const [script = "", ...args] = quorate.args;
   let compileFully: typeof compileModule | undefined;
 
-  function compile(name: string): Compiled {
+  function compile(name: string): SimpleModule {
     const text = decodeText(quorate.files.bytes(name));
-    if (!name.endsWith(".mjs") && isPlainCommonJs(text)) return { code: text, bindings: undefined };
+    const simple = compileSimple(name, text);
+    if (simple !== undefined) return simple;
 
     compileFully ??= new Function(`return ${compiler}`)().compileModule as typeof compileModule;
     return compileFully(name, text);
@@ -26,8 +26,8 @@ export function launch(compiler: string): void {
 
   /** A batch's tasks can bring many modules, of which each loads few. */
   function describe(name: string): JavaScriptFile {
-    let compiled: Compiled | undefined;
-    const get = (): Compiled => (compiled ??= compile(name));
+    let compiled: SimpleModule | undefined;
+    const get = (): SimpleModule => (compiled ??= compile(name));
     return {
       path: `/project/${decodeName(name)}`,
       lineOffset: name === script ? LINE_OFFSET : undefined,
@@ -45,16 +45,4 @@ export function launch(compiler: string): void {
   const files = [script, ...modules];
   const entry = `/project/${script}`;
   launchProject({ language: "javascript", entry, cwd: "/project", folders: [], files: files.map(describe) }, args);
-}
-
-/** Whether it runs as it is, which saves loading the compiler. */
-function isPlainCommonJs(text: string): boolean {
-  if (/\bimport\b/.test(text)) return false;
-
-  try {
-    new Function(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -54,7 +54,11 @@ export function launch(given: JavaScriptProject, args: readonly string[] = quora
 
   async function readExport(): Promise<unknown> {
     const require = loader.createRequire(entry.path) as NodeJS.Require;
-    if (entry.bindings !== undefined) return (await require(IMPORTER)(entry.path)).default;
+    if (entry.bindings !== undefined) {
+      const { exports, reexports } = entry.bindings;
+      const hasDefault = [...exports, ...reexports].some(([name]) => name === "default");
+      return hasDefault ? (await require(IMPORTER)(entry.path)).default : undefined;
+    }
 
     const exports = require.cache[entry.path]?.exports;
     if (exports?.__esModule === true) return exports.default;

@@ -28,8 +28,9 @@ const INSTALLERS = {
 const FIRST_LINE_OFFSET = 100_000;
 /** Shows which kind of module a file is. */
 const MODULE_WORD = /^\s*(import|export)\b|\brequire\(|\bmodule\.exports\b/m;
-/** The sandbox compiles a one-file script itself, which for a longer one would take more than a second. */
-const MAX_ONE_FILE_CHARACTERS = 131_072;
+/** The sandbox compiles a one-file script itself, and takes a third of a second for this much if it has to parse it. */
+const MAX_PARSED_CHARACTERS = 16_384;
+const NEEDS_PARSER = /^\s*export (?!default )|\bimport\s*[(.]/m;
 
 type Module = Partial<CompiledModule> & {
   readonly error?: string;
@@ -138,7 +139,7 @@ class Collector {
     const others = [...this.#modules.keys()].filter((file) => file !== entry);
     const isAlone =
       others.every((file) => file === helper) && links.every(([, specifier]) => specifier.startsWith("."));
-    if (!isAlone || script.length > MAX_ONE_FILE_CHARACTERS) return undefined;
+    if (!isAlone || (script.length > MAX_PARSED_CHARACTERS && NEEDS_PARSER.test(script))) return undefined;
 
     // The launcher has no package.json to tell it that the script is strict, which only such code can notice.
     const isStrictByType = bindings !== undefined && !/\.m[jt]s$/.test(entry) && !MODULE_WORD.test(script);
