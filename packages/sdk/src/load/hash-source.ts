@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core/internal";
+import { isQuorateError, MAX_PACKAGE_BYTES, ownFiles, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
@@ -168,9 +168,10 @@ export async function hashLoad(
   });
 }
 
-/** Shows whether a package was modified. This hash isn't saved. */
-export function hashPackage({ manifest, files }: Package): string {
-  return hashJson([manifest, mapValues(Object.fromEntries(files), hashContent)]);
+/** Shows whether a package was modified. This hash isn't saved. The manifest has the hashes of shared files. */
+export function hashPackage(pkg: Package): string {
+  const own = ownFiles(pkg).map((name) => [name, hashContent(pkg.files.get(name) as Uint8Array)]);
+  return hashJson([pkg.manifest, own]);
 }
 
 export function hashContent(content: string | Uint8Array): string {

@@ -87,6 +87,10 @@ describe("loadProgram", () => {
       code: "USAGE_FILE",
       message: /data: \["Umsatze\.csv=.*Umsätze\.csv"\]$/,
     });
+
+    mkdirSync(join(folder, "in"));
+    const data = [join(folder, "in"), `in/a.csv=${write("in/ä.csv", "")}`];
+    assert.deepEqual(ownFiles(await load({ program: lua, data })), ["in/a.csv", "p.lua"]);
   });
 
   it("packs a folder under its name, without hidden files", async () => {

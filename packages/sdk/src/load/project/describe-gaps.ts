@@ -1,9 +1,11 @@
 import { dirname } from "node:path/posix";
-import { isHidden, isSecretFile } from "../secrets.ts";
+import { readInput } from "../read-files.ts";
+import { isHidden, isSecretFile, needsSecretWarning } from "../secrets.ts";
 import { spellData } from "../spell-data.ts";
 import type { OptionSpelling } from "../types.ts";
 import { MAY_DIFFER } from "./collected.ts";
 import type { Gap } from "./find-gaps.ts";
+import { stat } from "./local-files.ts";
 
 const MAX_NAMES = 10;
 const LOAD_ERROR = /(Attribute|Import|ModuleNotFound|OS)Error|native|addon|binding/i;
@@ -22,7 +24,7 @@ export function isStop({ kind, path }: Gap): boolean {
 
 /** Explains the gaps that end a run. No sentence advises sending a secret. */
 export function describeStops(gaps: readonly Gap[], spelling: OptionSpelling): readonly string[] {
-  const isOrdinary = ({ kind, path }: Gap): boolean => kind === "unsent" && !isSecretFile(path);
+  const isOrdinary = ({ kind, path }: Gap): boolean => kind === "unsent" && !isSecretFile(path) && !setsSecret(path);
   const ordinary = gaps.filter(isOrdinary).map(({ path }) => path);
   const others = gaps.filter((gap) => !isOrdinary(gap)).map((gap) => describeStop(gap, spelling));
   return ordinary.length === 0 ? others : [describeUnsent(ordinary, spelling), ...others];
@@ -75,6 +77,10 @@ export function formatNames(names: readonly string[]): string {
   return new Intl.ListFormat("en").format([...names.slice(0, MAX_NAMES), ...(more > 0 ? [`${more} more`] : [])]);
 }
 
+function setsSecret(path: string): boolean {
+  return /\.(py|[cm]?[jt]s)$/.test(path) && stat(path)?.isFile() === true && needsSecretWarning("", readInput(path));
+}
+
 function describeUnsent(paths: readonly string[], spelling: OptionSpelling): string {
   const [first = ""] = paths;
   const advice =
@@ -104,6 +110,6 @@ function describeStop({ kind, path, names = [] }: Gap, spelling: OptionSpelling)
   }
   return (
     `The program looks for ${path}, which may hold a secret and wasn't sent. ` +
-    "Change the program so that it doesn't need that. If it's no secret, rename it."
+    `Change the program so that it doesn't need that. If it's no secret, name the file itself with ${spelling.option("data")}.`
   );
 }

@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isSafeFileName, MAX_FILES, type Package, utf8 } from "@quorate/core/internal";
 import { encodeName } from "@quorate/sandbox/internal/project";
+import { isDataFile } from "../../certificates/data-files.ts";
 import type { Doubt } from "../../jobs/project-check.ts";
 import { isHidden, isSecretFile } from "../secrets.ts";
 import { spellData } from "../spell-data.ts";
@@ -33,40 +34,41 @@ export function isDoubtful({ kind, path }: Gap, { top, language }: Layout): bool
 
 /** @param gaps Those that are {@link isDoubtful}. */
 export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: OptionSpelling): readonly Doubt[] {
-  const isOrdinary = (path: string): boolean =>
-    !isHidden(basename(path)) && !isSecretFile(basename(path), path) && !describesFolder(path);
   const unsent = gaps.flatMap(({ path, names = [] }) => names.map((name) => join(path, name)));
-  const { leftOut = [], other = [] } = Object.groupBy(unsent, (path) =>
-    layout.leftOut.has(resolve(path)) ? "leftOut" : "other",
-  );
-  const listed = other.filter(isOrdinary);
+  const isKeptBack = (path: string): boolean =>
+    layout.leftOut.has(resolve(path)) || isHidden(basename(path)) || isSecretFile(basename(path), path);
+  const listed = unsent.filter((path) => !isKeptBack(path) && !describesFolder(path));
+  const leftOut = unsent.filter((path) => isKeptBack(path) && (layout.leftOut.has(resolve(path)) || isDataFile(path)));
   const hidden = gaps.flatMap(({ kind, path }) => (kind === "unsent" ? path : []));
 
-  const doubts = [
-    {
-      paths: listed,
-      message:
-        `The program lists a folder, where it doesn't find ${formatNames(listed)}. ` +
+  const data = spelling.option("data");
+  const toDoubt = (paths: readonly string[], describe: (names: string) => string, more = {}): readonly Doubt[] =>
+    paths.length === 0
+      ? []
+      : [{ message: describe(formatNames(paths)), supply: (pkg) => withSamples(pkg, paths, layout), ...more }];
+
+  return [
+    ...toDoubt(
+      listed,
+      (names) =>
+        `The program lists a folder, where it doesn't find ${names}. ` +
         `Send what it should read, as with ${spellData(listed[0] ?? "", spelling)}, and move the rest away.`,
-    },
-    {
-      paths: leftOut,
-      message:
-        `The program would read ${formatNames(leftOut)}, which may hold a secret and wasn't sent. ` +
-        `Move that away, or if it's no secret, name it with ${spelling.option("data")}.`,
-      // A name that is missing from a listing is what the user was told. Only content counts.
-      control: (pkg: Package) => withSamples(pkg, leftOut, layout, 0),
-    },
-    {
-      paths: hidden,
-      message:
-        `The program looks for ${formatNames(hidden)}, which is hidden, and so wasn't sent. ` +
-        `Providers can read all that they get, so pass only what is no secret, with ${spelling.option("env")} or ${spelling.option("args")}.`,
-    },
+    ),
+    ...toDoubt(
+      leftOut,
+      (names) =>
+        `The program would read ${names}, which may hold a secret and wasn't sent. ` +
+        `Move that away, or if it's no secret, name it with ${data}.`,
+      // Such a name may be missing from a listing. Only its content counts.
+      { control: (pkg: Package) => withSamples(pkg, leftOut, layout, 0) },
+    ),
+    ...toDoubt(
+      hidden,
+      (names) =>
+        `The program looks for ${names}, which is hidden, and so wasn't sent. Providers can read all that they get, ` +
+        `so pass only what is no secret, with ${spelling.option("env")} or ${spelling.option("args")}.`,
+    ),
   ];
-  return doubts.flatMap(({ paths, ...doubt }) =>
-    paths.length === 0 ? [] : { ...doubt, supply: (pkg: Package) => withSamples(pkg, paths, layout) },
-  );
 }
 
 /** The variables and the standard input that the program's own code mentions, and that its package lacks. */
@@ -84,7 +86,9 @@ export function findShellDoubts(
 
   // biome-ignore lint/plugin: only a local run gets them, to show whether the program needs what this shell has.
   const shell = process.env;
-  const names = READS_VARIABLES.test(text) ? [...new Set(text.match(/\b[A-Za-z]\w*/g))] : [];
+  const words = READS_VARIABLES.test(text) ? (text.match(/\b[A-Za-z]\w*/g) ?? []) : [];
+  const usesZone = layout.language !== "other" && /date|time/i.test(text) && !/UTC/.test(shell.TZ ?? "");
+  const names = [...new Set([...words, ...(usesZone ? ["TZ"] : [])])];
   const lost = names.filter(
     (name) => Object.hasOwn(shell, name) && !Object.hasOwn(manifest.env, name) && !PLACES.includes(name),
   );

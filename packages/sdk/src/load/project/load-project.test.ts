@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { fromUtf8, type Package, readProgramResult, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { encodeName } from "@quorate/sandbox/internal/project";
+import { zipSync } from "fflate";
 import { identifyProgram } from "../../certificates/identify-program.ts";
 import { checkPreview } from "../../jobs/check-preview.ts";
 import { packageScript } from "../../jobs/package-script.ts";
@@ -76,6 +77,39 @@ test("the global quorate has the data under its own names, and sees what fs writ
   const code = `require("fs").writeFileSync("b.txt", "2"); const { files } = quorate;
     print(files.names().join(), files.text("Mai/Größe 1.csv"), files.bytes("b.txt")[0], process.argv.slice(2).join())`;
   assert.equal((await runScript(code, { "Mai/Größe 1.csv": "\ufeff1" })).text, "Mai/Größe 1.csv,b.txt 1 50 a\n");
+});
+
+test("a one-file module runs the same, whether or not its launcher needs the parser", async () => {
+  const head = `#!/usr/bin/env node
+    // import gone from "gone";
+    /* import "gone"; */ import path, { basename as base, sep } from 'node:path'
+    import * as os from "os"; import "node:fs";
+    const text = \`\nexport default 1\` + " import x from 'y'";
+    const all = [path.sep, base("a/b"), sep, os.EOL, text, this === undefined];\n`;
+  const all = ["/", "b", "/", "\n", "\nexport default 1 import x from 'y'", true];
+
+  for (const end of [
+    "print(JSON.stringify(await all))",
+    "export default function named() { return named && all }\n(() => {})()",
+    "export { all as default }",
+    "print(JSON.stringify(import.meta.main && all))",
+  ])
+    assert.deepEqual(JSON.parse((await runScript(head + end)).text), all, end);
+  assert.equal((await runScript("export default async function () { return 1 }\n[].at(0)")).text, "1\n");
+});
+
+test("a result keeps its maps, sets and large integers", async () => {
+  const code = 'export default new Map([["a", new Set([2n ** 64n])]])';
+  assert.equal((await runScript(code)).text, '{"a":["18446744073709551616"]}\n');
+});
+
+test("a wheel among the data is imported, and knows its version", async () => {
+  const wheel = zipSync({
+    "six.py": utf8('from importlib.metadata import version\nVERSION = version("six")'),
+    "six-6.0.dist-info/METADATA": utf8("Name: six\nVersion: 6.0\n"),
+  });
+  const files = { "six-6.0-py3-none-any.whl": wheel };
+  assert.equal((await runScript("import six\nprint(six.VERSION)", files, "a.py")).text, "6.0\n");
 });
 
 test("a file handle reads lines", async () => {
@@ -186,7 +220,7 @@ test("a script that opens data by its last name, or with underscores, is told th
 
 test("a listed folder, a hidden file, a variable and standard input stop only a result that depends on them", async (t) => {
   enterProject(t, { "in/a.csv": "", "in/b.csv": "", "in/README.md": "", ".env": "", "../above.csv": "" });
-  t.mock.property(process, "env", { ...process.env, RATE: "3" });
+  t.mock.property(process, "env", { ...process.env, RATE: "3", TZ: "Europe/Berlin" });
   const show = (expression: string, data = ["in/a.csv"]) =>
     preview({ program: "a.js", files: { "a.js": `const fs = require("fs"); print(${expression})` }, data });
 
@@ -200,6 +234,7 @@ test("a listed folder, a hidden file, a variable and standard input stop only a 
     ['fs.readdirSync("..").includes("above.csv")', /doesn't find \.\.\/above\.csv/],
     ['fs.existsSync(".env")', /\.env, which is hidden/],
     ["(({ RATE }) => RATE)(process.env)", /Your shell sets RATE/],
+    ["new Date(0).getHours()", /Your shell sets TZ/],
     ["fs.readFileSync(0).length", /empty without stdin/],
     ['(() => { try { require("child_process").execSync("ls") } catch {} })()', /uses child_process\.execSync/],
   ] as const)
@@ -207,14 +242,16 @@ test("a listed folder, a hidden file, a variable and standard input stop only a 
 });
 
 test("a file that is left out as a secret stops a script that reads it, and not one that only lists it", async (t) => {
-  enterProject(t, { "in/a.csv": "1", "in/secret-santa.csv": "2" });
+  enterProject(t, { "in/a.csv": "1", "in/secret-santa.csv": "2", "in/.b.csv": "3" });
   const each = (expression: string) => {
     const code = `const fs = require("fs"); print(fs.readdirSync("in").map((name) => ${expression}).join())`;
     return preview({ program: "a.js", files: { "a.js": code }, data: "in" });
   };
 
   assert.equal((await each("name")).text, "a.csv\n");
-  await assert.rejects(each('fs.readFileSync("in/" + name)'), { message: /would read in\/secret-santa\.csv/ });
+  await assert.rejects(each('fs.readFileSync("in/" + name)'), {
+    message: /would read in\/\.b\.csv and in\/secret-santa\.csv/,
+  });
 });
 
 test("no encoded file replaces the script that a certificate names", async () => {

@@ -118,7 +118,10 @@ function listPlainParts(collected: CollectedProject, spelling: OptionSpelling): 
     const typed = source === undefined ? unfit : toRelative(resolve(), source);
     const option = spellData(`${toSafePath(unfit)}=${typed}`, spelling);
     const rule = "Outside Python and JavaScript, a name has only English letters, digits, spaces and ._-()";
-    throw new FatalError("USAGE_FILE", `The program can't get a file called ${unfit}. ${rule} Rename it: ${option}`);
+    throw new FatalError(
+      "USAGE_FILE",
+      `The program can't get a file called ${unfit}. ${rule} Give it another, by adding ${option}`,
+    );
   }
 
   // No program opens these two by name.

@@ -1,7 +1,7 @@
 // Finds what a call names on this computer.
 import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { FatalError } from "@quorate/core";
+import { FatalError, isSafeFileName } from "@quorate/core/internal";
 import { isPattern, matching } from "@quorate/core/internal/node";
 import { toStdinName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
@@ -42,7 +42,12 @@ export function readLayout(source: ProgramSource, context: Pick<LoadContext, "sp
   const leftOut = new Map<string, string>();
   const placed = named.flatMap((each) => expand(each, dataTop, leftOut));
   const isFolder = (each: Placed): boolean => stat(each.source)?.isDirectory() === true;
-  const files = placed.filter((each) => !isFolder(each));
+  // Without a launcher, some names have to change, also of a file that comes with its folder.
+  const isRenamed = ({ path, source: file }: Placed): boolean =>
+    language === "other" &&
+    !isSafeFileName(toRelative(cwd, path)) &&
+    named.some((other) => other.source === file && other.path !== path);
+  const files = placed.filter((each) => !isFolder(each) && !isRenamed(each));
   const stdinPaths = source.stdin === undefined || Object.hasOwn(given, source.stdin) ? [] : [source.stdin];
   const read = [
     ...files.map((each) => each.source),

@@ -4,8 +4,12 @@ import { ROOT } from "./layout.ts";
 /** A function's own text starts on this line of what `new Function` compiles. */
 const FIRST_LINE = 3;
 
-/** Gives a JavaScript project's stack traces its files and lines, and leaves out the launcher's frames. */
+/** The interpreter's own `time.localtime` causes it, whenever a log line has a time. */
+const LOGGING_WARNING = /^<frozen library>\/logging\/\S+ FutureWarning: functools\.partial .*\n/gm;
+
+/** Gives a JavaScript project's stack traces its files and lines, and leaves out what only the sandbox causes. */
 export function withFileNames(diagnostics: string, { project, layout }: CollectedProject): string {
+  if (layout.language === "python") return diagnostics.replaceAll(LOGGING_WARNING, "");
   if (project.language !== "javascript" || layout.language !== "javascript") return diagnostics;
 
   return diagnostics

@@ -1,6 +1,7 @@
 import { basename, dirname, join } from "node:path";
 import { shellWord } from "@quorate/core/internal";
 import { type CodeFile, toText } from "@quorate/sandbox/internal/project";
+import { unzipSync } from "fflate";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
 import { isInside, listAncestors, toRelative } from "../disk.ts";
@@ -82,9 +83,9 @@ class Collector {
 
     const inSandbox = (path: string): string => toSandboxPath(this.#layout, path);
     const own = [...this.#code].map((file) => ({ path: inSandbox(file), source: toContent(disk.read(file), true) }));
-    const installed = this.#listInstalledFiles();
-    const notFound = [...this.#notFound];
     const wheels = this.#listWheels();
+    const installed = [...this.#listInstalledFiles(), ...wheels.flatMap((wheel) => listMetadata(disk.read(wheel)))];
+    const notFound = [...this.#notFound];
     // Nothing here says which modules a wheel has.
     const mayBeDeclared = wheels.length === 0 ? notFound : [];
     return {
@@ -272,5 +273,22 @@ class Collector {
       isDependency: true,
       source: toContent(disk.read(file), false),
     }));
+  }
+}
+
+/** A package may ask for its own version, which Python only finds among the installed ones. */
+function listMetadata(wheel: Uint8Array): readonly CodeFile[] {
+  const filter = ({ name, originalSize }: { name: string; originalSize: number }): boolean =>
+    /^\w[\w.+!-]*\.dist-info\/[\w.]+$/.test(name) && METADATA_FILES.includes(basename(name)) && originalSize < 2 ** 20;
+
+  try {
+    return Object.entries(unzipSync(wheel, { filter })).map(([name, content]) => ({
+      path: `${SITE_PACKAGES}/${name}`,
+      isDependency: true,
+      source: toContent(content, false),
+    }));
+  } catch {
+    // Python skips a file that isn't an archive too.
+    return [];
   }
 }
