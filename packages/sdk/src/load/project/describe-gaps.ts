@@ -110,6 +110,6 @@ function describeStop({ kind, path, names = [] }: Gap, spelling: OptionSpelling)
   }
   return (
     `The program looks for ${path}, which may hold a secret and wasn't sent. ` +
-    `Change the program so that it doesn't need that. If it's no secret, name the file itself with ${spelling.option("data")}.`
+    "Change the program so that it doesn't need that. If it's no secret, send it by naming the file itself."
   );
 }

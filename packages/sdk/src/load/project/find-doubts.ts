@@ -41,7 +41,6 @@ export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: O
   const leftOut = unsent.filter((path) => isKeptBack(path) && (layout.leftOut.has(resolve(path)) || isDataFile(path)));
   const hidden = gaps.flatMap(({ kind, path }) => (kind === "unsent" ? path : []));
 
-  const data = spelling.option("data");
   const toDoubt = (paths: readonly string[], describe: (names: string) => string, more = {}): readonly Doubt[] =>
     paths.length === 0
       ? []
@@ -58,7 +57,7 @@ export function findFileDoubts(gaps: readonly Gap[], layout: Layout, spelling: O
       leftOut,
       (names) =>
         `The program would read ${names}, which may hold a secret and wasn't sent. ` +
-        `Move that away, or if it's no secret, name it with ${data}.`,
+        "Move that away. If it's no secret, send it by naming the file itself.",
       // Such a name may be missing from a listing. Only its content counts.
       { control: (pkg: Package) => withSamples(pkg, leftOut, layout, 0) },
     ),
