@@ -121,7 +121,51 @@ test("a query that would get a cell wrong stops, and names it", async () => {
   }
 });
 
-test("so does a script that would change a number by itself", async () => {
+test("the expression that an error advises gives the right sum", async () => {
+  for (const [cells, sums, separator] of [
+    [["$5.00", '"$1,200.50"'], ["1205.5"]],
+    [["€5.00", "-€7.25", "1.5"], ["-0.75"]],
+    [["$5", '"$1,200"'], ["1205.0"]],
+    [["1'200.50 CHF", "£ 2"], ["1202.5"]],
+    [
+      ["€1", '"1,200"'],
+      ["2.2", "1201.0"],
+    ],
+    [["1 €", "1.200 €"], ["2.2", "1201.0"], ";"],
+    [["1", "1.200"], ["2.2", "1201.0"], ";"],
+  ] as const) {
+    const table = withCells(cells, separator);
+    const advised = (await failure("SELECT sum(x) FROM t;", table)).match(/CAST\(.*? AS REAL\)/g) ?? [];
+    const printed = await output(`.headers off\nSELECT ${advised.map((each) => `sum(${each})`)} FROM t;`, table);
+    assert.equal(printed.trim(), sums.join());
+  }
+});
+
+test("where no expression is right, the error says to correct the file", async () => {
+  for (const cells of [
+    ["$5", "(300)"],
+    ['"1,500"', "(300)"],
+    ["€5", '"€7,50"'],
+    ["$5", "5-"],
+    ["$5", "$6", "US$7"],
+  ])
+    assert.match(await failure("SELECT sum(x) FROM t;", withCells(cells)), /here\. [^(]*Correct the file[^(]*$/);
+});
+
+test("a query stops at a number that replace() has left unreadable", async () => {
+  for (const value of ["CAST(replace(x, '$', '') AS REAL)", "replace(x, '$', '')"])
+    assert.match(await failure(`SELECT sum(${value}) FROM t;`, withCells(["$5.00", '"$1,200.50"'])), /"1,200\.50"/);
+});
+
+test("an error names the cell in the column that the query reads", async () => {
+  const tables = { files: { "a.csv": "x,y\n1,$5\n$5,2\n", "b.csv": "x\n1\n2\n$5\n" }, args: ["least=$5"] };
+  assert.match(await failure("SELECT sum(x) FROM a;", tables), /^a\.csv:3: .* "x"/);
+  assert.match(await failure("SELECT sum(y) FROM a;", tables), /^a\.csv:2: .* "y"/);
+  assert.match(await failure("SELECT x FROM a; SELECT sum(x) FROM b;", tables), /^b\.csv:4: /);
+  assert.match(await failure("SELECT :least + 1;", tables), /^The query calculates with :least/);
+});
+
+test("a script that would change a number by itself stops", async () => {
   const [imported, replaced] = [".import t.csv t\nSELECT sum(x) FROM t;", "SELECT replace(x, '.', '') FROM t;"];
   assert.match(await failure(imported, withCells(['"1,200.50"'])), /can't read "1,200.50"/);
   assert.match(await failure(replaced, withCells(["1.200,50"], ";")), /"x" has numbers already/);

@@ -259,9 +259,9 @@ export const described: readonly Runtime[] = [
     },
     "files": {
       "sqlite-3.40.1-2.wasm": {
-        "sha256": "bd27cc3a3418187de7f1159730168fbc2c7ab11d4cbcc320cff09e2257ae7ceb",
-        "cid": "bafybeicz63ruscl32rtpl5xwhfatwaf77pogpfbopuukcq7o2cursrsjda",
-        "bytes": 1148282
+        "sha256": "ea225401eaa2710a003d96e30495b413aa931b3660d5f29cf3c673d36a815bd1",
+        "cid": "bafybeicm27zrfnfhtq46lf5wymwqdqejlkr2gybn3474pjhtqheojzk5ui",
+        "bytes": 1150282
       }
     },
     "earlier": [

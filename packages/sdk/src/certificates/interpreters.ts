@@ -85,7 +85,7 @@ export const knownInterpreters: readonly KnownInterpreter[] = [
     builtIn: "usr",
   },
   plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
-  plain("SQLite 3.40.1", "sqlite-3.40.1-2.wasm", "bafybeicz63ruscl32rtpl5xwhfatwaf77pogpfbopuukcq7o2cursrsjda"),
+  plain("SQLite 3.40.1", "sqlite-3.40.1-2.wasm", "bafybeicm27zrfnfhtq46lf5wymwqdqejlkr2gybn3474pjhtqheojzk5ui"),
   // Python alone would also fit such a job, with the launcher as its script.
   ...PYTHONS.flatMap(launched),
   ...PYTHONS,

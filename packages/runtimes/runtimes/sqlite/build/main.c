@@ -121,6 +121,7 @@ static int prepare(sqlite3 *db, char **error, const struct sqlite3_api_routines 
     if (!is_importing) load_tables(db);
     sqlite3_exec(db, "COMMIT", NULL, NULL, NULL);
     set_parameters(db);
+    if (sources != NULL) sqlite3_set_authorizer(db, note_read, NULL);
     return SQLITE_OK;
 }
 

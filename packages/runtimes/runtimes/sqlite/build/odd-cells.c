@@ -18,17 +18,34 @@ typedef enum {
     NUMERAL,
 } Oddity;
 
+/* A column that has odd cells. */
+typedef struct Source {
+    const char *table, *file, *column;
+    int separator;
+    /* The decimal marks of its plain numbers. */
+    bool hasPoint, hasComma;
+    /* Higher for a column that the script has named later, and 0 if it hasn't. */
+    unsigned lastRead;
+    struct OddCell *cells;
+    struct Source *next;
+} Source;
+
 typedef struct OddCell {
-    const char *text, *file, *column;
+    const char *text, *column;
+    /* NULL for a parameter. */
+    Source *source;
     int line;
     Oddity oddity;
     /* Whether the numbers beside it are text too. */
     bool isAmongText;
+    /* The same text in another column, and another text in this one. */
+    struct OddCell *twin, *next;
 } OddCell;
 
 bool has_odd_cells;
 int running_cast;
 static void *odd_cells, *odd_columns;
+static Source *sources;
 /* Whether the script imports its files by itself, so that no cell is known. */
 static bool is_importing;
 /* A column whose points were read as thousands separators. */
@@ -55,15 +72,52 @@ static void add_odd_cell(OddCell cell)
     has_odd_cells = true;
     tsearch(cell.column, &odd_columns, compare_names);
     OddCell *known = (OddCell *)find_odd_cell(cell.text);
-    if (known != NULL) {
-        known->isAmongText |= cell.isAmongText;
-        return;
-    }
+    if (known != NULL) known->isAmongText |= cell.isAmongText;
+    for (const OddCell *twin = known; twin != NULL; twin = twin->twin)
+        if (twin->source == cell.source) return;
 
     OddCell *copy = malloc(sizeof *copy);
-    if (copy == NULL || (cell.text = strdup(cell.text)) == NULL) stop("%s doesn't fit in memory.", cell.file);
+    if (copy == NULL || (cell.text = strdup(cell.text)) == NULL) stop("%s doesn't fit in memory.", cell.column);
     *copy = cell;
-    tsearch(copy, &odd_cells, compare_cells);
+    if (cell.source != NULL) {
+        copy->next = cell.source->cells;
+        cell.source->cells = copy;
+    }
+    if (known == NULL) {
+        tsearch(copy, &odd_cells, compare_cells);
+    } else {
+        copy->twin = known->twin;
+        known->twin = copy;
+    }
+}
+
+static Source *add_source(Source source)
+{
+    Source *copy = malloc(sizeof *copy);
+    if (copy == NULL) stop("%s doesn't fit in memory.", source.file);
+    *copy = source;
+    copy->next = sources;
+    return sources = copy;
+}
+
+/* An authorizer that allows everything. SQLite calls it for each column that a statement names. */
+static int note_read(void *nothing, int action, const char *table, const char *column, const char *schema, const char *view)
+{
+    static unsigned reads;
+    for (Source *source = sources; action == SQLITE_READ && source != NULL; source = source->next)
+        if (strcmp(source->table, table) == 0 && strcmp(source->column, column) == 0) source->lastRead = ++reads;
+    return SQLITE_OK;
+}
+
+/* Of the cells with this text, the one in the column that was read last, or else a parameter. */
+static const OddCell *find_origin(const OddCell *cell)
+{
+    const OddCell *best = cell;
+    for (const OddCell *twin = cell->twin; twin != NULL; twin = twin->twin) {
+        unsigned bestRead = best->source == NULL ? 0 : best->source->lastRead;
+        if (twin->oddity == cell->oddity && (twin->source == NULL ? bestRead == 0 : twin->source->lastRead > bestRead)) best = twin;
+    }
+    return best;
 }
 
 bool is_odd_column(const char *name)
@@ -71,23 +125,22 @@ bool is_odd_column(const char *name)
     return tfind(name, &odd_columns, compare_names) != NULL;
 }
 
+#include "advice.c"
+
 static _Noreturn void refuse(const OddCell *cell, const char *use)
 {
+    cell = find_origin(cell);
     const char *name = cell->column, *text = cell->text;
-    if (cell->file == NULL) stop("The query %s :%s, but %s isn't a plain number. Pass one such as 1200.5.", use, name, text);
+    if (cell->source == NULL) stop("The query %s :%s, but %s isn't a plain number. Pass one such as 1200.5.", use, name, text);
 
-    fprintf(stderr, "%s:%d: The query %s \"%s\", which has \"%.80s\" here. ", cell->file, cell->line, use, name, text);
+    fprintf(stderr, "%s:%d: The query %s \"%s\", which has \"%.80s\" here. ", cell->source->file, cell->line, use, name, text);
     switch (cell->oddity) {
     case WORD:
         stop("That isn't a number. Leave such cells empty, or leave them out: %s",
              sqlite3_mprintf("WHERE \"%w\" <> %.80Q", name, text));
     case AMOUNT:
-        stop("SQL can't read that as a number. Save plain numbers, or remove the other signs, as in "
-             "CAST(replace(\"%s\", '$', '') AS REAL).", name);
     case AMBIGUOUS:
-        stop("Its mark could part decimals or thousands. Save the numbers without thousands separators, or write "
-             "CAST(replace(\"%s\", ',', '.') AS REAL) for decimals, or CAST(replace(\"%s\", '%c', '') AS REAL) for thousands.",
-             name, name, *strpbrk(text, ".,"));
+        stop("%s", advise_on_amounts(cell->source));
     default:
         stop("The column is text, because a number would lose digits. For exact amounts use decimal_sum, decimal_add, "
              "decimal_sub, decimal_mul and COLLATE number. For 15 digits, write CAST(\"%s\" AS REAL).", name);
@@ -120,6 +173,10 @@ void check_number(const char *bytes, int length)
         bool isAskedFor = cell->oddity == LONG_NUMERAL ? running_cast == 'E' : running_cast != 0 && is_castable(text);
         if (!isAskedFor) refuse(cell, "calculates with");
     }
+    /* What replace() has left of a cell, such as 1,200.50 of $1,200.50, of which SQLite would read the 1. */
+    if (cell == NULL && !is_castable(text) && is_amount(text))
+        stop("The query calculates with \"%.80s\", which SQL can't read as a number. Remove its other signs too, or save plain "
+             "numbers in the file, such as -1200.5.", text);
     free(text);
 }
 

@@ -10,9 +10,11 @@ typedef struct {
     char *firstWords[2];
     bool hasGuessed, hasDecimals, hasExponent, hasLargeInteger, needsText, hasOtherLengths;
     size_t length;
+    Source *source;
 } Column;
 
 typedef struct {
+    const char *name;
     ImportCtx file;
     Column *columns;
     int count;
@@ -107,7 +109,10 @@ static void insert_cell(Table *table, int place, int line, const char *text, Rea
     if (isNumber && number->isGrouped && !column->hasPoint) column_with_points = column->name;
     if (isNumber || !has_numbers(column)) return;
 
-    OddCell cell = {text, table->file.zFile, column->name, line, WORD, isText && column->hasOtherLengths};
+    const ImportCtx *file = &table->file;
+    if (column->source == NULL)
+        column->source = add_source((Source){table->name, file->zFile, column->name, file->cColSep, column->hasPoint, column->hasComma});
+    OddCell cell = {text, column->name, column->source, line, WORD, isText && column->hasOtherLengths};
     if (reading == IS_AMBIGUOUS) cell.oddity = AMBIGUOUS;
     else if (!is_numeral(text)) cell.oddity = is_amount(text) ? AMOUNT : WORD;
     else if (reading != IS_NUMBER) cell.oddity = NUMERAL;
@@ -185,7 +190,7 @@ static int find_separator(FILE *file)
 
 static void load_table(sqlite3 *db, const char *path, const char *name)
 {
-    Table table = {.file = {.zFile = path, .in = fopen(path, "rb"), .xCloser = fclose, .nLine = 1, .cRowSep = '\n'}};
+    Table table = {name, .file = {.zFile = path, .in = fopen(path, "rb"), .xCloser = fclose, .nLine = 1, .cRowSep = '\n'}};
     ImportCtx *file = &table.file;
     if (file->in == NULL) fail(path, 1, "This file can't be read.");
     file->cColSep = find_separator(file->in);
