@@ -24,9 +24,11 @@ test("names the option that gives a program what it lacks", () => {
   ] as const)
     assert.match(advise(diagnostics), option);
   assert.match(advise("no such table: pay", "a.sql", "pay.xlsx"), /pay\.xlsx .*"sheet"/);
+  assert.match(advise("no such table: prices", "a.sql"), /^Each CSV file that you send with data is a table/);
 });
 
 test("names no option for the same errors with another cause", () => {
   for (const diagnostics of ["    rows[1]\nIndexError: list index out of range", "    row['RATE']\nKeyError: 'RATE'"])
     assert.equal(advise(diagnostics, "a.py", "pay.xlsx"), "");
+  assert.equal(advise("sqlite3.OperationalError: no such table: prices"), "");
 });

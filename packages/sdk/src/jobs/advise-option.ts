@@ -8,6 +8,7 @@ const NO_ARGUMENTS = /^usage: |\bargv\b.*\n([ ~^]*\n)?(IndexError|ValueError: no
 const NO_VARIABLE =
   /\benviron\[.*\n(?:[ ~^]*\n)?(?:.*<frozen os>.*\n)?KeyError: '(\w+)'|key not found: "([A-Z][A-Z\d_]*)"/;
 const NOT_UTF8 = /UnicodeDecodeError: 'utf-8'|[Ii]nvalid byte sequence in UTF-8/;
+const NO_TABLE = /\bno such table: /;
 const WORKBOOK = /\.(xlsx|ods)$/i;
 
 /** A sentence with the option that gives a failed program what its error says it lacks. */
@@ -27,6 +28,9 @@ export function adviseOption(pkg: Package, diagnostics: string, spell: SpellOpti
 
   const language = getLanguage(pkg);
   const workbook = ownFiles(pkg).find((name) => WORKBOOK.test(name));
-  if (workbook === undefined || language === "python" || language === "javascript") return undefined;
-  return `It gets the workbook ${workbook} as it is. To give it one sheet as CSV, add ${spell("sheet", "NAME")}.`;
+  if (workbook !== undefined && language !== "python" && language !== "javascript")
+    return `It gets the workbook ${workbook} as it is. To give it one sheet as CSV, add ${spell("sheet", "NAME")}.`;
+  if (language === "sqlite" && NO_TABLE.test(diagnostics))
+    return `Each CSV file that you send with ${spell("data")} is a table, named after the file.`;
+  return undefined;
 }

@@ -54,6 +54,11 @@ test("a result that depends on the date stops, in each language, and the error s
   assertStop(await check("a.sql", "select '2027-03-01' between date('now', '-7 days') and date('now') as a"), /clock/);
 });
 
+test("for SQL, the error gives the date a name, and a script that follows it goes on", async () => {
+  assertStop(await check("a.sql", "select date('now')"), /args: \["today=2027-03-04"\], and use :today in/);
+  assert.equal(await check("a.sql", "select date(:today)", { args: ["today=2027-03-04"] }), 0);
+});
+
 test("a failure or a task that depends on the date stops for that reason", async () => {
   const pkg = scriptPackage('if (new Date(quorate.args[0] ?? "2020") > new Date()) throw Error(); print(1)');
   assertStop(await judge(pkg), /clock.*fails instead of giving a result/);

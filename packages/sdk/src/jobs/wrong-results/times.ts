@@ -1,6 +1,6 @@
 import type { RunResult } from "@quorate/sandbox";
 import { compareRuns } from "./compare-runs.ts";
-import type { Script } from "./script.ts";
+import { getLanguage, type Script } from "./script.ts";
 import type { Fault, Suspect } from "./types.ts";
 
 /** Where the sandbox's clock starts. */
@@ -36,12 +36,15 @@ export async function findClockFault({ pkg, result, run, spell }: Suspect, nowMs
   if (large === undefined && (await compareRuns(await runAt(CONTROL_MS), today)) === undefined) return undefined;
 
   const date = new Date(nowMs).toISOString().slice(0, 10);
+  const advice =
+    getLanguage(pkg) === "sqlite"
+      ? `${spell("args", `today=${date}`)}, and use :today in place of the clock.`
+      : `${spell("args", date)}, and use that in place of the clock. Write logs with timestamps to standard error.`;
   return {
     cause: "clock",
     message:
       `The result depends on the clock, which is fixed at January 1, 2000 so that providers agree: ${large ?? difference}. ` +
-      `Pass the date as an argument, such as ${spell("args", date)}, and use that in place of the clock. ` +
-      "Write logs with timestamps to standard error.",
+      `Pass the date as an argument, such as ${advice}`,
   };
 }
 
