@@ -30,6 +30,8 @@ const SANDBOX_CHILDREN = {
 /** What the launcher checks a newer Node against. */
 const RECORDED_RESULTS = ["answers.json", "answers-packages.br"];
 
+const ENGINE_CHUNK = /^quickjs-module-.*\.js$/;
+
 /** The libraries bring this file too, so the command line reads their copy. */
 const SECP256K1 = "secp256k1.wasm";
 const sharedSecp256k1: Plugin = {
@@ -93,6 +95,7 @@ export async function buildCommand(target: string): Promise<void> {
     require.resolve(THREADS),
   ];
   rmSync(join(dist("cli"), SECP256K1));
+  shareEngines(dist("cli"), sandbox);
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));
   for (const file of RECORDED_RESULTS) cpSync(join(root, "test", "vectors", file), join(sandbox, file));
   unpackArtifacts(join(target, "packages", "proofs", "artifacts"));
@@ -111,6 +114,13 @@ export async function buildCommand(target: string): Promise<void> {
   const locate = (path: string): string | undefined => (existsSync(join(target, path)) ? path : undefined);
   for (const page of pages)
     writeFileSync(join(target, page), relocateLinks(readFileSync(join(target, page), "utf8"), page, locate));
+}
+
+/** QuickJS's builds are in both bundles. The sandbox's process may only read its own folder, so they stay there. */
+function shareEngines(cli: string, sandbox: string): void {
+  // A chunk's name has the hash of its content.
+  const shared = readdirSync(cli).filter((file) => ENGINE_CHUNK.test(file) && existsSync(join(sandbox, file)));
+  for (const file of shared) writeFileSync(join(cli, file), `export * from "../../sandbox/dist/${file}";\n`);
 }
 
 /** Points the addresses of the interpreters at the web app's copies, so that the package has them once. */

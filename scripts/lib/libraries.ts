@@ -47,8 +47,11 @@ const UNUSED_FILE = /\.map$|\.test\.js$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|cop
  */
 const UNUSED_PATH =
   /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|acorn[\\/]dist[\\/]acorn\.js|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
+/** The libraries are ES modules, so their imports never resolve to these CommonJS builds or scripts for a CDN. */
+const UNUSED_BUILD =
+  /node_modules[\\/](zod[\\/].*\.cjs|@hpke[\\/][^\\/]+[\\/]script|fflate[\\/]lib[\\/].*\.cjs|.*[\\/]dist[\\/]index\.min\.js)$/;
 /** The libraries' declarations don't lead to these. */
-const UNUSED_TYPES = /node_modules[\\/](@hpke[\\/].*script|@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
+const UNUSED_TYPES = /node_modules[\\/](@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
 /** Second copies of declarations, which an ES module's import doesn't resolve to. */
 const DUPLICATE_TYPES = /(get-tsconfig[\\/].*\.d\.cts|quickjs-emscripten-core[\\/].*\.d\.mts)$/;
 /** Only sucrase's command line and its `require` hook load these. */
@@ -128,7 +131,7 @@ function copyDependencies(target: string, names: readonly string[]): void {
     const path = relative(root, folder).replace(/^packages[\\/]/, "");
     const filter = (file: string): boolean =>
       !UNUSED_FILE.test(basename(file)) &&
-      ![UNUSED_PATH, UNUSED_TYPES, DUPLICATE_TYPES].some((unused) => unused.test(file));
+      ![UNUSED_PATH, UNUSED_BUILD, UNUSED_TYPES, DUPLICATE_TYPES].some((unused) => unused.test(file));
     cpSync(folder, join(target, "packages", path), { recursive: true, filter });
   }
   removeModuleBuild(join(target, "packages", "node_modules", "sucrase"));
