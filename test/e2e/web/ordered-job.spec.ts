@@ -36,7 +36,8 @@ test("an order is public, can be found by any of its IDs, and is in its consumer
   await expect(page.getByRole("region", { name: "Input" })).toContainText(encodeNumber(3).slice(2));
   await expect(page.getByRole("region", { name: "Result" })).toContainText(encodeNumber(14).slice(2));
   await page.getByRole("button", { name: "Read the program" }).click();
-  await expect(page.getByRole("heading", { name: squares.package.manifest.program })).toBeVisible();
+  const program = page.getByRole("group", { name: "Read the program" });
+  await expect(program.getByRole("heading")).toHaveText(["main.js", "quorate-abi.js"]);
   await checkPage(page, "order");
   await page.setViewportSize({ width: 1280, height: 800 });
 

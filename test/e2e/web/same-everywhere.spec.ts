@@ -101,27 +101,29 @@ async function runWithSdk(market: WebMarket, { folder, program, data, trusted }:
     trust: trusted.map(({ provider }) => provider),
     directory: join(folder, "sdk"),
   });
-  const { suggestedMaxPrice, likelyCost, maxTotal } = await quorate.estimateJob({ program, data });
-  const { text, cost, run } = await quorate.runJob({ program, data, maxPrice: suggestedMaxPrice ?? 0n });
+  const work = { program, data: `amounts.txt=${data}` };
+  const { suggestedMaxPrice, likelyCost, maxTotal } = await quorate.estimateJob(work);
+  const { text, cost, run } = await quorate.runJob({ ...work, maxPrice: suggestedMaxPrice ?? 0n });
   expect(JSON.parse(text)).toStrictEqual({ total: 1234 });
   expect(run.maxTotal).toBe(maxTotal);
   return { account: wallet.address, suggestedMaxPrice, likelyCost, maxTotal, cost };
 }
 
-async function runOnCommandLine(market: WebMarket, { folder, program, data, trusted }: Job): Promise<Told> {
+async function runOnCommandLine(market: WebMarket, { folder, trusted }: Job): Promise<Told> {
   const env = { PATH: process.env.PATH, QUORATE_HOME: join(folder, "home"), QUORATE_PASSPHRASE: "only for this test" };
   const quorate = (...args: string[]) =>
-    promisify(execFile)(process.execPath, [join(root, "scripts/quorate.ts"), ...args], { env });
+    promisify(execFile)(process.execPath, [join(root, "scripts/quorate.ts"), ...args], { env, cwd: folder });
   await quorate("network", "add", "local", "--file", join(market.folder, "network.json"));
   const account: Address = JSON.parse((await quorate("account", "new", "me", "--json")).stdout).address;
   writeFileSync(join(env.QUORATE_HOME, "trust.json"), JSON.stringify({ version: 1, allow: trusted }));
   await market.fund(account, FUNDS);
 
-  const { stderr: preview } = await quorate("job", "preview", program, "--data", data);
+  const work = ["total.js", "--data", "amounts.txt"];
+  const { stderr: preview } = await quorate("job", "preview", ...work);
   const price = find(preview, /--price ([\d.]+)/);
   // With --yes, a second panel takes a flag.
-  const flags = ["--data", data, "--price", price, "--yes", "--second-panel"];
-  const { stdout, stderr } = await quorate("job", "run", program, ...flags);
+  const flags = ["--price", price, "--yes", "--second-panel"];
+  const { stdout, stderr } = await quorate("job", "run", ...work, ...flags);
   expect(JSON.parse(stdout)).toStrictEqual({ total: 1234 });
   return {
     account,
