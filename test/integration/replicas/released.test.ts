@@ -141,8 +141,14 @@ test("a directory of d86bb7be keeps each run's status, and an erased id never pa
 test("a repeated call finds its run of d86bb7be, with its keys and its warning", async (t) => {
   const { quorate, runs, warnings } = await openRuns(t, "d86bb7be");
 
-  for (const run of [runs.finished, runs.open, runs.withoutId]) await assertResumed(quorate, run);
-  assert.deepEqual(warnings, runs.finished.warnings);
+  await assertResumed(quorate, runs.finished);
+  assert.deepEqual(warnings.splice(0), runs.finished.warnings);
+
+  // These are scripts, whose package has a launcher now.
+  for (const run of [runs.open, runs.withoutId]) {
+    await assertResumed(quorate, run);
+    assert.match(warnings.splice(0).join("\n"), new RegExp(`^Job ${run.jobId} was paid for .* read differently.*$`));
+  }
 });
 
 test("the ledger of d86bb7be counts its open, finished and erased jobs", async (t) => {
