@@ -1,8 +1,9 @@
 // Files that only leave this computer if the user names them, and that no message advises sending. What a project
 // sends depends on the patterns for names and for private keys, and so do its rules hashes.
-import { closeSync, existsSync, lstatSync, openSync, readdirSync, readSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { isFolder, isPattern } from "@quorate/core/internal/node";
+import { readStart } from "./project/local-files.ts";
 
 const SECRET_WORD =
   /\b(secrets?|credentials?|mnemonics?|keystore|passwords?|(priv(ate)?|api) ?keys?|service account)\b/;
@@ -81,7 +82,7 @@ export function isSecretFile(name: string, path: string = name): boolean {
     if (addedFiles.has(real) || isState(real)) return true;
 
     const found = statSync(real);
-    return found.isFile() && holdsKey(readStart(real), found.size);
+    return found.isFile() && holdsKey(readStart(real, MAX_SEARCHED_BYTES).toString(), found.size);
   } catch {
     // What can't be read isn't sent either.
     return false;
@@ -123,16 +124,6 @@ function holdsKey(start: string, size: number): boolean {
   return KEY_FORMAT.test(start) || (size <= MAX_SEARCHED_BYTES && PRIVATE_KEY.test(start));
 }
 
-function readStart(path: string): string {
-  const buffer = Buffer.allocUnsafe(MAX_SEARCHED_BYTES);
-  const file = openSync(path, "r");
-  try {
-    return buffer.toString("utf8", 0, readSync(file, buffer));
-  } finally {
-    closeSync(file);
-  }
-}
-
 /** A state folder can also be where someone works, so within it only Quorate's own entries count. */
 function isState(real: string): boolean {
   if (isStateFolder(real)) return true;
@@ -151,7 +142,7 @@ function isStateFolder(folder: string): boolean {
   const config = join(folder, "config.json");
   try {
     return (
-      (existsSync(config) && STATE_CONFIG.test(readStart(config))) ||
+      (existsSync(config) && STATE_CONFIG.test(readStart(config, MAX_SEARCHED_BYTES).toString())) ||
       has("sdk", (name) => /^\d+-0x[0-9a-f]{40}/.test(name))
     );
   } catch {

@@ -1,5 +1,5 @@
 import { ownFiles, type Package, utf8 } from "@quorate/core/internal";
-import { decodeName, readProject } from "@quorate/sandbox/internal/project";
+import { decodeName, isUtf8, readProject } from "@quorate/sandbox/internal/project";
 import { compareRuns } from "./compare-runs.ts";
 import { getLanguage } from "./script.ts";
 import type { Fault, Suspect } from "./types.ts";
@@ -56,15 +56,6 @@ function findOtherEncodings(pkg: Package): readonly OtherText[] {
     if (bytes[0] === 0xfe && bytes[1] === 0xff) return { name, encoding: "utf-16be" };
     return bytes.includes(0) || isUtf8(bytes) ? [] : { name, encoding: "windows-1252" };
   });
-}
-
-function isUtf8(bytes: Uint8Array): boolean {
-  try {
-    new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Bytes that aren't UTF-8 don't count: a script may write its own encoding. */

@@ -1,5 +1,4 @@
 // What a program would get in the caller's shell, and may or may not need. A second local run with it decides.
-import { closeSync, openSync, readSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isSafeFileName, MAX_FILES, type Package, utf8 } from "@quorate/core/internal";
 import { encodeName } from "@quorate/sandbox/internal/project";
@@ -13,7 +12,7 @@ import { formatNames } from "./describe-gaps.ts";
 import { isInside, toRelative } from "./disk.ts";
 import type { Gap } from "./find-gaps.ts";
 import type { Layout } from "./layout.ts";
-import { listNames, stat } from "./local-files.ts";
+import { listNames, readStart, stat } from "./local-files.ts";
 import { toPackagePath } from "./package-path.ts";
 
 const READS_VARIABLES = /\b(environ|getenv|ENV)\b|\b(process|quorate)\.env\b|\benv\b[^;\n]*= *process\b/;
@@ -130,22 +129,16 @@ function withSamples(pkg: Package, paths: readonly string[], { cwd, language }: 
 
     const name = toRelative(cwd, path);
     const fits = isSafeFileName(language === "other" ? name : encodeName(name));
-    const sample = found?.isFile() && fits ? readStart(path, bytes) : undefined;
+    const sample = found?.isFile() && fits ? readSample(path, bytes) : undefined;
     if (sample !== undefined) files.set(language === "other" ? name : toPackagePath(name), sample);
   }
   return { manifest: pkg.manifest, files };
 }
 
 /** Undefined for a file that can't be read, which a native run couldn't read either. */
-function readStart(path: string, bytes: number): Uint8Array | undefined {
+function readSample(path: string, bytes: number): Uint8Array | undefined {
   try {
-    const file = openSync(path, "r");
-    try {
-      const sample = new Uint8Array(bytes);
-      return sample.slice(0, readSync(file, sample));
-    } finally {
-      closeSync(file);
-    }
+    return new Uint8Array(readStart(path, bytes));
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { readdirSync, realpathSync, type Stats, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from "node:fs";
 
 /** Undefined for any path that can't be examined. */
 export function stat(path: string): Stats | undefined {
@@ -21,4 +21,15 @@ export function listNames(folder: string): readonly string[] {
 /** Follows links. A path that isn't there stays as it is. */
 export function toRealPath(path: string): string {
   return stat(path) === undefined ? path : realpathSync(path);
+}
+
+/** Reads at most that many bytes of a file. */
+export function readStart(path: string, bytes: number): Buffer {
+  const start = Buffer.alloc(bytes);
+  const file = openSync(path, "r");
+  try {
+    return start.subarray(0, readSync(file, start));
+  } finally {
+    closeSync(file);
+  }
 }
