@@ -14,8 +14,7 @@ const VERDICT =
 /** A link's page shows its program, its table's rules and its verdict, so all modules that lead to them. */
 const LINKS = /\/sdk\/src\/links\/[\w-]+\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
-const WARNINGS =
-  /\/runtimes\/src\/(index|internal|(python-|output-)?warnings|python\/(explain-run|header|wording))\.ts$/;
+const WARNINGS = /\/runtimes\/src\/(index|internal|python\/(explain-run|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 
