@@ -23,22 +23,16 @@ const LAYERS = [
 ];
 /** Folders of the web app, lowest first; no feature imports another one. */
 const APP_LAYERS = [["lib"], ["ui", "data", "workers"], ["market"], ["connection"], ["shell"], ["parts"], ["features"]];
-/** Folders of the SDK, lowest first. Those joined by `|` are one unit, and import each other. */
-const SDK_LAYERS = [
-  ["client", "errors"],
-  ["internal"],
-  ["actions"],
-  ["evidence", "programs", "queries", "trust"],
-  ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
-  ["requester", "page", "rewards"],
-  ["jobs", "links", "mock"],
-  ["orders"],
-  ["load"],
-  ["connect"],
-];
+/** Folders of the SDK, lowest first. */
+const SDK_LAYERS = "common store chain programs verify queries market jobs links orders load client".split(" ");
+/** Subfolders of the SDK that import nothing else of their own folder, apart from those listed. */
+const SDK_BASES: Readonly<Record<string, readonly string[]>> = {
+  "jobs/steps": [],
+  "market/trust": [],
+};
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
-const SDK_IN_BROWSERS = "actions|certificates|draws|jobs|orders|requester|tasks";
+const SDK_IN_BROWSERS = "chain/actions|jobs|jobs/draws|jobs/steps|orders|programs/tasks|verify";
 
 const TESTS = String.raw`\.test\.m?tsx?$|/(test|testing|fixtures)(/|\.m?tsx?$)|^packages/testkit/`;
 const NETWORK =
@@ -73,22 +67,26 @@ function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
   const sdk = "^packages/sdk/src/";
   const inFolders = (folders: readonly string[]): string => `${sdk}(${folders.join("|")})/`;
   // A folder's internal entry point includes its public one.
-  const toPublicEntry = (unit: string): string => `${sdk}(${unit === "requester" ? "steps" : unit})[.]ts$`;
+  const toPublicEntry = `${sdk}(actions|certificates|draws|jobs|orders|queries|steps)[.]ts$`;
+  const name = "imports of the SDK point down: see docs/contribute/architecture.md";
 
-  const downward = SDK_LAYERS.flatMap((layer, at) =>
-    layer.map((unit) =>
-      rule(
-        "imports of the SDK point down: see docs/contribute/architecture.md",
-        { path: inFolders([unit]), pathNot: TESTS },
-        {
-          path: sdk,
-          pathNot: [inFolders([unit, ...SDK_LAYERS.slice(0, at).flat()]), toPublicEntry(unit)],
-        },
-      ),
+  const downward = SDK_LAYERS.flatMap((folder, at) => {
+    const allowed = inFolders(SDK_LAYERS.slice(0, at + 1));
+    const from = inFolders([folder]);
+    return [
+      rule(name, { path: from, pathNot: [TESTS, "/index[.]ts$"] }, { path: sdk, pathNot: allowed }),
+      rule(name, { path: `${from}.*index[.]ts$` }, { path: sdk, pathNot: [allowed, toPublicEntry] }),
+    ];
+  });
+  const bases = Object.entries(SDK_BASES).map(([base, others]) =>
+    rule(
+      name,
+      { path: inFolders([base]), pathNot: TESTS },
+      { path: inFolders([posix.dirname(base)]), pathNot: inFolders([base, ...others]) },
     ),
   );
-  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(SDK_LAYERS.flat())] };
-  return [...downward, rule("the file is in no layer of the SDK", outside, {})];
+  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(SDK_LAYERS)] };
+  return [...downward, ...bases, rule("the file is in no layer of the SDK", outside, {})];
 }
 
 const listRules = (at: string): IForbiddenRuleType[] => [

@@ -177,23 +177,21 @@ describe("imports", () => {
 
   it("holds the SDK's folders to their layers, even where they have an entry point", async () => {
     const sources = {
-      "sdk/src/jobs/run.ts": 'import "../client/a.ts";',
-      "sdk/src/client/a.ts": "",
-      "sdk/src/requester/up.ts": 'import "../jobs/run.ts";',
-      "sdk/src/errors/sideways.ts": 'import "../client/a.ts";',
-      "sdk/src/loose.ts": 'import "./client/a.ts";',
-      "sdk/src/draws/index.ts": 'import "../jobs/run.ts";',
-      "sdk/src/draws/a.ts": 'import "../rules/a.ts";',
-      "sdk/src/rules/a.ts": "",
+      "sdk/src/jobs/run.ts": 'import "../chain/a.ts";',
+      "sdk/src/chain/a.ts": "",
+      "sdk/src/jobs/steps/up.ts": 'import "../run.ts";',
+      "sdk/src/store/up.ts": 'import "../chain/a.ts";',
+      "sdk/src/loose.ts": 'import "./chain/a.ts";',
+      "sdk/src/verify/index.ts": 'import "../jobs/run.ts";',
       "sdk/src/index.ts": 'import "./jobs/run.ts";',
     };
     assert.deepEqual(
       (await findings(sources)).map((finding) => finding.replaceAll("packages/sdk/src/", "").split(":")[0]),
       [
-        "draws/index.ts → jobs/run.ts",
-        "errors/sideways.ts → client/a.ts",
-        "loose.ts → client/a.ts",
-        "requester/up.ts → jobs/run.ts",
+        "jobs/steps/up.ts → jobs/run.ts",
+        "loose.ts → chain/a.ts",
+        "store/up.ts → chain/a.ts",
+        "verify/index.ts → jobs/run.ts",
       ],
     );
   });

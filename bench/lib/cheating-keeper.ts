@@ -4,7 +4,7 @@ import { type Hex, hex, jobIdOf, sealAad, sealTo } from "@quorate/core/internal"
 import { ContractRefused } from "@quorate/sdk";
 import { type Keeper, type KeeperCall, keepOrder, type PlacedOrder } from "@quorate/sdk/internal/orders";
 import { decodeFunctionData, encodeFunctionData } from "viem";
-import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
+import { sendCall } from "../../packages/sdk/src/chain/sending/send-call.ts";
 import { withOrderErrors } from "../../packages/sdk/src/orders/order-errors.ts";
 import { encodeNumber } from "./order-samples.ts";
 

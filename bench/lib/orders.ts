@@ -21,7 +21,7 @@ import { type Abi, createWalletClient, encodeDeployData, encodeFunctionData, htt
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import type { LocalMarket, Provider } from "../../packages/devnet/src/market.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
-import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
+import { sendCall } from "../../packages/sdk/src/chain/sending/send-call.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
 import { readSources, runCompiler } from "../../scripts/verify/solidity.ts";
 import { CHEATS, type Cheat, cheat } from "./cheating-keeper.ts";

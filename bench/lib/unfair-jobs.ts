@@ -19,7 +19,7 @@ import type { Certificate, CertificateShows, MarketClient } from "@quorate/sdk";
 import { buildRequest, type PreparedPackage } from "@quorate/sdk/internal/steps";
 import { encodeFunctionData, type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { showPackage } from "../../packages/sdk/src/certificates/show-package.ts";
+import { showPackage } from "../../packages/sdk/src/jobs/steps/results/show-package.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { marketClient, seedRequester } from "../../test/e2e/web/support/seed.ts";
 import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integration/sdk/unfair-jobs.ts";

@@ -12,7 +12,7 @@ import {
 } from "@quorate/sdk/internal/orders";
 import { until } from "@quorate/testkit";
 import { decodeFunctionData, getAbiItem, toFunctionSelector } from "viem";
-import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
+import { sendCall } from "../../packages/sdk/src/chain/sending/send-call.ts";
 import type { TestJob } from "../../test/integration/agent/market.ts";
 import { FUNDS, type Member, patience, type RunningAgent, type Site } from "../../test/integration/agent/order-site.ts";
 import { getSumOfSquares } from "./order-samples.ts";

@@ -37,10 +37,9 @@ const SIGNING = [
   /(?<!node_modules.*)\/node_modules\/@noble\/curves\/(utils|abstract\/(curve|modular))\.js$/,
   /\/core\/src\/(async\/mutex|crypto\/padding)\.ts$/,
   /\/chain\/src\/(rollup-fees|timeouts)\.ts$/,
-  /\/sdk\/src\/actions\/get-(authorization|job|standing)\.ts$/,
-  /\/sdk\/src\/internal\/(encode-files|run-time)\.ts$/,
-  /\/sdk\/src\/internal\/(reading\/(confirmed-block|head|observed)|sending\/(await-visible|find-receipt))\.ts$/,
-  /\/sdk\/src\/internal\/reading\/find-log\.ts$/,
+  /\/sdk\/src\/chain\/actions\/get-(authorization|job|standing)\.ts$/,
+  /\/sdk\/src\/common\/(encode-files|run-time)\.ts$/,
+  /\/sdk\/src\/chain\/(reading\/(confirmed-block|find-log|head|observed)|sending\/(await-visible|find-receipt))\.ts$/,
   /\/core\/src\/(packaging\/(package|spaced-names)|protocol\/(commitment|request|settlement))\.ts$/,
 ];
 

@@ -2,7 +2,7 @@
 import { agentConfigSchema, policySchema } from "@quorate/agent/internal";
 import { domainConfigSchema } from "@quorate/domain/internal";
 import { relayConfigSchema } from "@quorate/relay/internal";
-import { getSharedSettings, networkSchema } from "../../packages/sdk/src/client/network.ts";
+import { getSharedSettings, networkSchema } from "../../packages/sdk/src/chain/clients/network.ts";
 import { networkSchema as webNetworkSchema } from "../../packages/web/src/config.ts";
 import { banner, code, joinBlocks, type Row, slugify, table } from "./markdown.ts";
 import { formatType, type JsonSchema, listMembers, type Member, toJsonSchema } from "./schema.ts";

@@ -146,7 +146,7 @@ ${copyleft.map(({ artifact, words }) => abiText(artifact, "") + artifactText(art
     poseidon: poseidonArtifact(2),
   };
   return {
-    "packages/sdk/src/directory/generated/builds.ts":
+    "packages/sdk/src/market/directory/generated/builds.ts":
       banner("the compiled contracts") + formatBuilds(recognized, verifiers),
     ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`packages/abi/src/${name}.ts`, text])),
     "packages/receipt-check/src/generated/code-hashes.ts": `${banner(...verifierSources)}

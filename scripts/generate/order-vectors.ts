@@ -1,8 +1,8 @@
 // Program IDs and content hashes of orders as the TypeScript packages compute them, for the Solidity tests.
 import { contentHashOf, derivePackageKeys, encodePackage, type Package, utf8 } from "@quorate/core/internal";
 import { getAddress, keccak256, slice, toHex } from "viem";
+import { deriveJobKeys, publicSecret } from "../../packages/sdk/src/jobs/steps/storage/derive-job-keys.ts";
 import { listProgramFiles, toOrderProgram, withOrderInput } from "../../packages/sdk/src/orders/program.ts";
-import { deriveJobKeys, publicSecret } from "../../packages/sdk/src/requester/storage/derive-job-keys.ts";
 import { banner } from "./abi.ts";
 
 /** The numbers of parts: the fewest that run, and both sides of each size that the list of hashes is padded to. */

@@ -10,7 +10,7 @@ import { type Manifest, readManifest, root } from "./workspace.ts";
 /** For pages without a bundler: one file, named in the package's `files`. */
 const PAGE_SCRIPTS: Readonly<Record<string, { readonly entry: string; readonly file: string }>> = {
   "receipt-check": { entry: "src/script.ts", file: "quorate-receipt.js" },
-  sdk: { entry: "src/page/script.ts", file: "quorate-result.js" },
+  sdk: { entry: "src/verify/element/script.ts", file: "quorate-result.js" },
 };
 
 /** Sorted paths of the files below a folder, with forward slashes on every platform. */

@@ -94,7 +94,7 @@ export async function addLibraries(
       cpSync(join(source, file), join(folder, file), { recursive: true });
     await addLicenseAndScript(name, folder);
   }
-  if (!hasGpl) writeFileSync(join(target, "packages", "sdk", "dist", "checks", "index.js"), NO_CHECKS);
+  if (!hasGpl) writeFileSync(join(target, "packages", "sdk", "dist", "queries", "checks", "index.js"), NO_CHECKS);
   copyDependencies(target, names);
   writeFiles(join(target, "contracts"), collectInterfaces());
   const manifest = readManifest(target);

@@ -1,7 +1,7 @@
 import type { Package } from "@quorate/core";
 import { interpretedBy, type Runtime, withInterpreter } from "@quorate/runtimes";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
-import { encodeFiles } from "../../packages/sdk/src/internal/encode-files.ts";
+import { encodeFiles } from "../../packages/sdk/src/common/encode-files.ts";
 import { resolveLimits } from "../../packages/sdk/src/jobs/limits.ts";
 import type { ProgramSource } from "../../packages/sdk/src/load/types.ts";
 

@@ -22,7 +22,7 @@ import {
   type WalletClient,
 } from "viem";
 import { generatePrivateKey, privateKeyToAccount, privateKeyToAddress } from "viem/accounts";
-import { PROXY_CODE } from "../../../packages/sdk/src/internal/sending/deploy-singleton.ts";
+import { PROXY_CODE } from "../../../packages/sdk/src/chain/sending/deploy-singleton.ts";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
 import type { Running, User } from "../../../test/e2e/support/user.ts";
 import { localChain } from "../../../test/integration/chain/anvil.ts";

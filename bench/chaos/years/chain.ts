@@ -5,7 +5,7 @@ import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
 import { type AskNode, type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { createHardhatRuntimeEnvironment } from "hardhat/hre";
 import { type Address, createPublicClient, custom, type Hex, numberToHex, type PublicClient } from "viem";
-import { PROXY_CODE } from "../../../packages/sdk/src/internal/sending/deploy-singleton.ts";
+import { PROXY_CODE } from "../../../packages/sdk/src/chain/sending/deploy-singleton.ts";
 import type { Scope } from "../../../test/e2e/presets/chain.ts";
 import { BASE_FEE, FAUCET, PRESET } from "../succession/market.ts";
 

@@ -1,6 +1,6 @@
 import type { ProgramDescription, ProgramOption } from "./program.ts";
 
-/** Every setting of a ready program. A new one doesn't compile until the SDK's `rules/coverage.ts` classifies it. */
+/** Every setting of a ready program. A new one doesn't compile until the SDK's `programs/rules/coverage.ts` classifies it. */
 export type ReadySetting =
   | "candidates"
   | "cap"

@@ -1,9 +1,9 @@
 // Certificates of results.
 
-export { type Certificate, encodeCertificate, parseCertificate } from "./certificates/certificate.ts";
+export { type HashedRules, hashRules } from "./programs/rules/hash-rules.ts";
 export {
   type CheckCertificateOptions,
   type CheckedCertificate,
   checkCertificate,
-} from "./certificates/check-certificate.ts";
-export { type HashedRules, hashRules } from "./rules/hash-rules.ts";
+} from "./verify/check-certificate.ts";
+export { type Certificate, encodeCertificate, parseCertificate } from "./verify/parse/certificate.ts";

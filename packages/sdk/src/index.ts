@@ -23,18 +23,31 @@ export type {
   TaskOutput,
   Token,
 } from "#connect";
-export type { CertificateAccepts } from "./certificates/accepts.ts";
+export { fromEthersSigner } from "./chain/clients/ethers.ts";
+export type { MarketClient, Paymaster } from "./chain/clients/market-client.ts";
+export type { Network } from "./chain/clients/network.ts";
+export { ContractRefused } from "./chain/errors/errors.ts";
+export type { OriginRecipe } from "./chain/origins/recipe.ts";
+export { deployResultRegistry, RESULT_REGISTRY } from "./chain/result-registry.ts";
+export { connect } from "./client/lazy-connect.ts";
+export type { BatchOptions } from "./jobs/batch/types.ts";
+export { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./jobs/origins/fetch-origins.ts";
+export type { JobEstimate } from "./jobs/pricing/estimate.ts";
+export type { SeriesOptions, SeriesOutput } from "./jobs/series/run-series.ts";
+export type { CertifyOptions } from "./jobs/steps/results/certify-job.ts";
+export type { Run, RunEvent, RunOptions, RunOutput, RunProposal } from "./jobs/types.ts";
 export {
-  type Certificate,
-  type CertificateShows,
-  encodeCertificate,
-  parseCertificate,
-} from "./certificates/certificate.ts";
+  type PublishedRewardLink,
+  type PublishRewardLinkParameters,
+  publishRewardLink,
+} from "./links/publish-reward-link.ts";
+export { type CheckRewardJobParameters, checkRewardJob } from "./links/rewards/check-reward-job.ts";
 export {
-  type CheckCertificateOptions,
-  type CheckedCertificate,
-  checkCertificate,
-} from "./certificates/check-certificate.ts";
+  type PreviewRewardClaimParameters,
+  previewRewardClaim,
+  type RewardClaimPreview,
+} from "./links/rewards/preview-reward-claim.ts";
+export type { MapTask } from "./programs/tasks/package-tasks.ts";
 export type {
   CheckResult,
   CheckSummary,
@@ -43,29 +56,16 @@ export type {
   FinishChecksOptions,
   StartCheckParameters,
   StartedCheck,
-} from "./checks/types.ts";
-export { fromEthersSigner } from "./client/ethers.ts";
-export type { MarketClient, Paymaster } from "./client/market-client.ts";
-export type { Network } from "./client/network.ts";
-export { connect } from "./connect/lazy-connect.ts";
-export { ContractRefused } from "./errors/errors.ts";
-export type { BatchOptions } from "./jobs/batch/types.ts";
-export type { JobEstimate } from "./jobs/pricing/estimate.ts";
-export type { SeriesOptions, SeriesOutput } from "./jobs/series/run-series.ts";
-export type { Run, RunEvent, RunOptions, RunOutput, RunProposal } from "./jobs/types.ts";
+} from "./queries/checks/types.ts";
 export {
-  type PublishedRewardLink,
-  type PublishRewardLinkParameters,
-  publishRewardLink,
-} from "./links/publish-reward-link.ts";
-export { deployResultRegistry, RESULT_REGISTRY } from "./links/result-registry.ts";
-export { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./origins/fetch-origins.ts";
-export type { OriginRecipe } from "./origins/recipe.ts";
-export type { CertifyOptions } from "./requester/results/certify-job.ts";
-export { type CheckRewardJobParameters, checkRewardJob } from "./rewards/check-reward-job.ts";
+  type CheckCertificateOptions,
+  type CheckedCertificate,
+  checkCertificate,
+} from "./verify/check-certificate.ts";
+export type { CertificateAccepts } from "./verify/parse/accepts.ts";
 export {
-  type PreviewRewardClaimParameters,
-  previewRewardClaim,
-  type RewardClaimPreview,
-} from "./rewards/preview-reward-claim.ts";
-export type { MapTask } from "./tasks/package-tasks.ts";
+  type Certificate,
+  type CertificateShows,
+  encodeCertificate,
+  parseCertificate,
+} from "./verify/parse/certificate.ts";

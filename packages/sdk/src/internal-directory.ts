@@ -1,10 +1,12 @@
 // For Quorate's own packages. Any release may change these.
 
-export { openDirectoryStore } from "./connect/directory-store.ts";
-export { readMarketFile } from "./connect/joined-market.ts";
-export { getListedSettings, isSameMarket, toAmendment } from "./directory/amendments.ts";
-export { followKeys, hasNewKeys, NEW_KEYS } from "./directory/apply-news.ts";
-export { matchesBuild } from "./directory/build.ts";
+export { CREATE2_PROXY, deploySingleton } from "./chain/sending/deploy-singleton.ts";
+export { sendCall } from "./chain/sending/send-call.ts";
+export { openDirectoryStore } from "./client/directory-store.ts";
+export { readMarketFile } from "./client/joined-market.ts";
+export { getListedSettings, isSameMarket, toAmendment } from "./market/directory/amendments.ts";
+export { followKeys, hasNewKeys, NEW_KEYS } from "./market/directory/apply-news.ts";
+export { matchesBuild } from "./market/directory/build.ts";
 export {
   getDocumentId,
   getRosterId,
@@ -12,8 +14,8 @@ export {
   readJsonDocument,
   readRoster,
   type VotedRoster,
-} from "./directory/contract.ts";
-export { isAuthentic, isCreator, signDeployment } from "./directory/deployment.ts";
+} from "./market/directory/contract.ts";
+export { isAuthentic, isCreator, signDeployment } from "./market/directory/deployment.ts";
 export {
   type Deployment,
   type Directory,
@@ -36,15 +38,15 @@ export {
   selectNews,
   signStatement,
   updateSchema,
-} from "./directory/directory.ts";
-export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./directory/fetch-directory.ts";
-export { addDeploymentBlock } from "./directory/find-deployment.ts";
-export { followMarket, type Market } from "./directory/follow-market.ts";
-export { testTokenBuild } from "./directory/generated/builds.ts";
-export { jobOrdersV1Build } from "./directory/job-orders-v1.ts";
-export { fetchDeployments, findReplacement, type Served } from "./directory/launcher-signed.ts";
-export { formatLink, getFingerprint, parseLink, parseOrigin } from "./directory/link.ts";
-export { cleanFounders, type Listing, pickLater } from "./directory/listing.ts";
+} from "./market/directory/directory.ts";
+export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./market/directory/fetch-directory.ts";
+export { addDeploymentBlock } from "./market/directory/find-deployment.ts";
+export { followMarket, type Market } from "./market/directory/follow-market.ts";
+export { testTokenBuild } from "./market/directory/generated/builds.ts";
+export { jobOrdersV1Build } from "./market/directory/job-orders-v1.ts";
+export { fetchDeployments, findReplacement, type Served } from "./market/directory/launcher-signed.ts";
+export { formatLink, getFingerprint, parseLink, parseOrigin } from "./market/directory/link.ts";
+export { cleanFounders, type Listing, pickLater } from "./market/directory/listing.ts";
 export {
   decodeVote,
   directoryCalls,
@@ -54,11 +56,14 @@ export {
   readProposedNetwork,
   readServer,
   readVotes,
-} from "./directory/proposals.ts";
-export { readListing } from "./directory/read-listing.ts";
-export { createDirectoryReader } from "./directory/reader.ts";
-export { resolveLink } from "./directory/resolve-link.ts";
-export { SERVER_POLL_MS, updateListing } from "./directory/update-listing.ts";
-export { describeUnconfirmed, type Finding, MARKET_WINDOWS, verifyContracts } from "./directory/verify-contracts.ts";
-export { CREATE2_PROXY, deploySingleton } from "./internal/sending/deploy-singleton.ts";
-export { sendCall } from "./internal/sending/send-call.ts";
+} from "./market/directory/proposals.ts";
+export { readListing } from "./market/directory/read-listing.ts";
+export { createDirectoryReader } from "./market/directory/reader.ts";
+export { resolveLink } from "./market/directory/resolve-link.ts";
+export { SERVER_POLL_MS, updateListing } from "./market/directory/update-listing.ts";
+export {
+  describeUnconfirmed,
+  type Finding,
+  MARKET_WINDOWS,
+  verifyContracts,
+} from "./market/directory/verify-contracts.ts";

@@ -1,8 +1,6 @@
 // For Quorate's own packages. Any release may change these.
 
-export { mintTestTokens } from "./actions/mint-test-tokens.ts";
-export { readAnnouncement, writeAnnouncement } from "./certificates/announcement.ts";
-export type { CheckHooks } from "./checks/types.ts";
+export { mintTestTokens } from "./chain/actions/mint-test-tokens.ts";
 export {
   type FoundingProvider,
   getSharedSettings,
@@ -10,31 +8,25 @@ export {
   type NetworkFile,
   networkSchema,
   parseNetworkFile,
-} from "./client/network.ts";
-export { createChainClient, toViemChain } from "./client/public-client.ts";
-export { memorySendingStore, type SendingStore } from "./client/sending-store.ts";
-export { confirmAgents } from "./directory/confirm-agents.ts";
-export { listMissing } from "./directory/list-missing.ts";
-export type { Listing } from "./directory/listing.ts";
-export { connectRelays, createNetworkClients, type NetworkClients, withSigner } from "./directory/network-clients.ts";
-export { updateListing } from "./directory/update-listing.ts";
-export { replaceServers } from "./directory/urls.ts";
-export { PLACEHOLDERS } from "./draws/seed-placeholders.ts";
-export { contractErrors, tokenErrors } from "./errors/contract-errors.ts";
-export { toContractError } from "./errors/errors.ts";
-export { queryContractErrors } from "./errors/query-contract-errors.ts";
+} from "./chain/clients/network.ts";
+export { createChainClient, toViemChain } from "./chain/clients/public-client.ts";
+export { memorySendingStore, type SendingStore } from "./chain/clients/sending-store.ts";
+export { contractErrors, tokenErrors } from "./chain/errors/contract-errors.ts";
+export { toContractError } from "./chain/errors/errors.ts";
+export { queryContractErrors } from "./chain/errors/query-contract-errors.ts";
+export { type EventsRecipe, parseOriginRecipe, requireOriginBlocks } from "./chain/origins/recipe.ts";
+export { hasOrigins } from "./chain/origins/variables.ts";
+export { findLogs, isRangeKept } from "./chain/reading/find-log.ts";
+export { awaitVisible } from "./chain/sending/await-visible.ts";
+export { findMinedByNonce } from "./chain/sending/is-replaced.ts";
+export { isDeclinedByUser } from "./chain/wallets/classify-wallet-error.ts";
+export { isContractAccount } from "./chain/wallets/is-contract-account.ts";
+export { isSmartAccount } from "./chain/wallets/is-smart-account.ts";
+export { canBatchCalls, getWalletCapabilities } from "./chain/wallets/wallet-capabilities.ts";
+export { mayBeBrowserFault } from "./common/browser-fault.ts";
+export { limitSignal } from "./common/limit-signal.ts";
+export { MAX_LABEL } from "./common/schemas.ts";
 export * from "./index.ts";
-export { mayBeBrowserFault } from "./internal/browser-fault.ts";
-export { limitSignal } from "./internal/limit-signal.ts";
-export { findLogs, isRangeKept } from "./internal/reading/find-log.ts";
-export { MAX_LABEL } from "./internal/schemas.ts";
-export { awaitVisible } from "./internal/sending/await-visible.ts";
-export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
-export { checkRunKey } from "./internal/storage/run-store.ts";
-export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
-export { isContractAccount } from "./internal/wallets/is-contract-account.ts";
-export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
-export { canBatchCalls, getWalletCapabilities } from "./internal/wallets/wallet-capabilities.ts";
 export { checkPreview } from "./jobs/check-preview.ts";
 export { type FittedRun, findExceededLimit, fitLimits, isSameLimits, withLimits } from "./jobs/fit-limits.ts";
 export { describeInterpreterChange, getNewerInterpreter } from "./jobs/interpreter.ts";
@@ -49,28 +41,46 @@ export { EMPTY_RESULT, requireOutput } from "./jobs/require-output.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { type SettledOutput, settleOutputs } from "./jobs/settle-outputs.ts";
+export { describeShortage } from "./jobs/steps/offers/describe-shortage.ts";
+export { keepNewestOffers } from "./jobs/steps/offers/newest-offers.ts";
+export { certifyLasting } from "./jobs/steps/results/certify-lasting.ts";
+export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./jobs/steps/results/saved-evidence.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
-export type { CheckedOrigin } from "./origins/check-origins.ts";
-export { type EventsRecipe, parseOriginRecipe, requireOriginBlocks } from "./origins/recipe.ts";
-export { hasOrigins } from "./origins/variables.ts";
+export { confirmAgents } from "./market/directory/confirm-agents.ts";
+export { listMissing } from "./market/directory/list-missing.ts";
+export type { Listing } from "./market/directory/listing.ts";
+export {
+  connectRelays,
+  createNetworkClients,
+  type NetworkClients,
+  withSigner,
+} from "./market/directory/network-clients.ts";
+export { updateListing } from "./market/directory/update-listing.ts";
+export { replaceServers } from "./market/directory/urls.ts";
+export {
+  findCreditedNewcomer,
+  getKnownAccounts,
+  type KnownAccounts,
+  PROVING_JOBS,
+} from "./market/trust/track-record.ts";
+export { verifyRecord } from "./market/trust/verify-record.ts";
 export { findPrograms, publishProgram } from "./programs/program-relays.ts";
 export { PROGRAM_NAME, type PublishedProgram, readProgram, signProgram } from "./programs/published-program.ts";
-export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
-export { describeShortage } from "./requester/offers/describe-shortage.ts";
-export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
-export { certifyLasting } from "./requester/results/certify-lasting.ts";
-export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./requester/results/saved-evidence.ts";
+export { readAnnouncement, writeAnnouncement } from "./programs/rules/announcement.ts";
+export { PLACEHOLDERS } from "./programs/seed-placeholders.ts";
 export {
   getFormatOptions,
   hasOriginalHash,
   isPlainReading,
   parseTableMapping,
   readTableRecord,
-} from "./tables/record.ts";
-export { areBallotsSorted, canShowBallots, sortBallots } from "./tables/sort-ballots.ts";
-export { encodeTableRecord, withoutTotalLine } from "./tables/write-record.ts";
-export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";
-export { findCreditedNewcomer, getKnownAccounts, type KnownAccounts, PROVING_JOBS } from "./trust/track-record.ts";
-export { verifyRecord } from "./trust/verify-record.ts";
+} from "./programs/tables/record.ts";
+export { areBallotsSorted, canShowBallots, sortBallots } from "./programs/tables/sort-ballots.ts";
+export { encodeTableRecord, withoutTotalLine } from "./programs/tables/write-record.ts";
+export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./programs/tasks/trial.ts";
+export type { CheckHooks } from "./queries/checks/types.ts";
+export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
+export { checkRunKey } from "./store/run-store.ts";
+export type { CheckedOrigin } from "./verify/read/check-origins.ts";

@@ -1,7 +1,5 @@
 // The job workflows, for a client that you assemble yourself.
 
-export { browserRunStore } from "./internal/storage/browser-run-store.ts";
-export type { RunStore } from "./internal/storage/run-store.ts";
 export { runBatch } from "./jobs/batch/run-batch.ts";
 export type { BatchOptions, BatchOutput, BatchParameters } from "./jobs/batch/types.ts";
 export { cancelJob } from "./jobs/cancel-job.ts";
@@ -11,6 +9,8 @@ export { packageScript } from "./jobs/package-script.ts";
 export { type EstimateParameters, estimateJob, type JobEstimate } from "./jobs/pricing/estimate.ts";
 export { resumeRun, runJob } from "./jobs/run-job.ts";
 export { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "./jobs/series/run-series.ts";
+export { gatherOffers } from "./jobs/steps/offers/gather-offers.ts";
+export type { JobOptions } from "./jobs/steps/request/job-options.ts";
 export type { RunOptions, RunOutput, RunParameters } from "./jobs/types.ts";
-export { gatherOffers } from "./requester/offers/gather-offers.ts";
-export type { JobOptions } from "./requester/request/job-options.ts";
+export { browserRunStore } from "./store/browser-run-store.ts";
+export type { RunStore } from "./store/run-store.ts";

@@ -1,8 +1,8 @@
 import { test } from "node:test";
 import { subjectFromSecret } from "@quorate/proofs/internal";
 import { assertParser, testAddress, testDomain, testHash } from "@quorate/testkit";
+import { parseTrustPolicy } from "./market/trust/policy.ts";
 import { parseConsentFile, parseSubjectCard } from "./queries/subject/handover.ts";
-import { parseTrustPolicy } from "./trust/policy.ts";
 
 test("a trust policy round-trips, or is rejected with its error code", () => {
   const allowed = { provider: testAddress(1), organization: "Ada", agents: [testAddress(2)], note: "known" };

@@ -34,15 +34,10 @@ export const REQUESTER_MODULES: GuardModules = {
   rules: {
     package: "sdk",
     sources: [
-      "rules/{coverage,data-as-code,hash-rules,project-code}.ts",
-      "tables/{record,write-record}.ts",
-      "certificates/announcement.ts",
+      "programs/rules/{announcement,coverage,data-as-code,hash-rules,project-code}.ts",
+      "programs/tables/{record,write-record}.ts",
     ],
-    tests: [
-      "rules/*.test.ts",
-      "tables/{announced-rules,record-rules,write-record}.test.ts",
-      "certificates/announcement.test.ts",
-    ],
+    tests: ["programs/{rules,tables}/*.test.ts", "verify/compare/*.test.ts"],
   },
   // Announcing a link or locking a draw, and paying for its result once.
   announcements: {
@@ -62,13 +57,13 @@ export const REQUESTER_MODULES: GuardModules = {
       "jobs/find/*.test.ts",
       "jobs/{cancel-job,reservation}.test.ts",
       "jobs/engine/claim.test.ts",
-      "connect/call-hash.test.ts",
+      "client/call-hash.test.ts",
     ],
   },
   evidence: {
     package: "sdk",
-    sources: ["evidence/*.ts"],
-    tests: ["evidence/*.test.ts", "certificates/evidence.test.ts"],
+    sources: ["chain/evidence/*.ts"],
+    tests: ["chain/evidence/*.test.ts", "verify/read/evidence.test.ts"],
   },
   // What keeps a project from sending secrets, and files outside it.
   secrets: {
@@ -78,19 +73,19 @@ export const REQUESTER_MODULES: GuardModules = {
   },
   rewards: {
     package: "sdk",
-    sources: ["rewards/*.ts", "links/plan-reward-claim.ts"],
-    tests: ["rewards/*.test.ts", "links/plan-reward-claim.test.ts"],
+    sources: ["links/rewards/*.ts", "links/plan-reward-claim.ts"],
+    tests: ["links/rewards/*.test.ts", "links/plan-reward-claim.test.ts"],
   },
   history: {
     package: "sdk",
-    sources: ["internal/reading/probe-history.ts"],
-    tests: ["internal/reading/probe-history.test.ts"],
+    sources: ["chain/reading/probe-history.ts"],
+    tests: ["chain/reading/probe-history.test.ts"],
   },
-  directory: { package: "sdk", sources: ["directory/*.ts"], tests: ["directory/*.test.ts"] },
-  payment: { package: "sdk", sources: ["requester/payment/*.ts"], tests: ["requester/{payment,request}/*.test.ts"] },
+  directory: { package: "sdk", sources: ["market/directory/*.ts"], tests: ["market/directory/*.test.ts"] },
+  payment: { package: "sdk", sources: ["jobs/steps/payment/*.ts"], tests: ["jobs/steps/{payment,request}/*.test.ts"] },
   sending: {
     package: "sdk",
-    sources: ["internal/sending/*.ts", "actions/paying/*.ts"],
-    tests: ["internal/{sending,wallets}/*.test.ts", "actions/paying/*.test.ts"],
+    sources: ["chain/sending/*.ts", "chain/actions/paying/*.ts"],
+    tests: ["chain/{sending,wallets}/*.test.ts", "chain/actions/paying/*.test.ts"],
   },
 };

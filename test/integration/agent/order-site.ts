@@ -40,7 +40,7 @@ import { encodeNumber, findTimeout, squares } from "../../../bench/lib/order-sam
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { policyFile, writeProvider } from "../../../packages/cli/src/provider/settings.ts";
-import { sendCall } from "../../../packages/sdk/src/internal/sending/send-call.ts";
+import { sendCall } from "../../../packages/sdk/src/chain/sending/send-call.ts";
 import { currentPrograms } from "../../../scripts/lib/programs.ts";
 import released from "../../vectors/released-job-orders.json" with { type: "json" };
 import { localChain } from "../chain/anvil.ts";

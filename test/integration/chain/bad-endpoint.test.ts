@@ -20,9 +20,9 @@ import { seededRandom, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, type PublicClient } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { createChainReader as createDomainReader } from "../../../packages/domain/src/internal/chain/chain-reader.ts";
-import { findLog } from "../../../packages/sdk/src/internal/reading/find-log.ts";
-import { sendCall } from "../../../packages/sdk/src/internal/sending/send-call.ts";
-import { askEndpoints, readHeader } from "../../../packages/sdk/src/origins/endpoints.ts";
+import { askEndpoints, readHeader } from "../../../packages/sdk/src/chain/origins/endpoints.ts";
+import { findLog } from "../../../packages/sdk/src/chain/reading/find-log.ts";
+import { sendCall } from "../../../packages/sdk/src/chain/sending/send-call.ts";
 import { CHAIN_ID, COUNTER, type Endpoints, FAULTS, REVERTER, simulate } from "./simulated-endpoints.ts";
 
 /** In simulated time. A server's outbox waits for a slow endpoint's view of the chain in each pass. */

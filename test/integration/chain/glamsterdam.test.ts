@@ -56,9 +56,9 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { encodeNumber, getSumOfSquares, squares } from "../../../bench/lib/order-samples.ts";
-import { sendCall } from "../../../packages/sdk/src/internal/sending/send-call.ts";
+import { sendCall } from "../../../packages/sdk/src/chain/sending/send-call.ts";
+import { deriveJobKeys, publicSecret } from "../../../packages/sdk/src/jobs/steps/storage/derive-job-keys.ts";
 import { getNoncePrefix } from "../../../packages/sdk/src/orders/order.ts";
-import { deriveJobKeys, publicSecret } from "../../../packages/sdk/src/requester/storage/derive-job-keys.ts";
 import { runHere } from "../../e2e/cli/quorate.ts";
 import { step } from "../../support/fixtures.ts";
 import { devKeys, localChain } from "./anvil.ts";

@@ -40,7 +40,7 @@ import { policyFile, readProvider } from "../../../packages/cli/src/provider/set
 import { getFileSecrets, queryFolder } from "../../../packages/cli/src/query/queries.ts";
 import { chooseDataProvider } from "../../../packages/cli/src/query/subject-files.ts";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
-import { getStarted, requireCheck } from "../../../packages/sdk/src/checks/end-check.ts";
+import { getStarted, requireCheck } from "../../../packages/sdk/src/queries/checks/end-check.ts";
 import { unpackForTest } from "../../support/released.ts";
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");

@@ -18,7 +18,7 @@ import { saveResult } from "../../../packages/cli/src/job/result/save-result.ts"
 import { preview, previewIsolated } from "../../../packages/cli/src/package/preview.ts";
 import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
-import { sealedFiles } from "../../../packages/sdk/src/internal/storage/sealed-files.ts";
+import { sealedFiles } from "../../../packages/sdk/src/store/sealed-files.ts";
 import { repositoryFiles } from "../../../scripts/lib/files.ts";
 import { mockPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
 

@@ -23,8 +23,8 @@ import {
 } from "@quorate/wire/internal";
 import { createPublicClient, custom, type Transport, zeroHash } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { quicknet } from "../../../packages/sdk/src/draws/beacons.ts";
-import { fetchRound } from "../../../packages/sdk/src/draws/fetch-round.ts";
+import { quicknet } from "../../../packages/sdk/src/chain/draws/beacons.ts";
+import { fetchRound } from "../../../packages/sdk/src/jobs/draws/fetch-round.ts";
 import { answerRpc, assertConfirmed } from "./receipt-endpoints.ts";
 
 const SHORT_MS = 200;

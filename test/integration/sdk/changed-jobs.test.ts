@@ -30,7 +30,7 @@ import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { expectTable, prepareTable, readCells } from "@quorate/tables/internal";
 import { type Random, seededRandom } from "@quorate/testkit";
-import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
+import type { JobPart } from "../../../packages/sdk/src/programs/rules/coverage.ts";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
 import { packagePlainScript } from "../../support/plain-script.ts";
 

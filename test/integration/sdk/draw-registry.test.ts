@@ -39,8 +39,8 @@ import { mockJobMarket } from "@quorate/sdk/testing";
 import { assertCode } from "@quorate/testkit";
 import { type Address, createPublicClient, createWalletClient, custom, type PublicClient, sha256 } from "viem";
 import { serveTestBeacon, signTestRound } from "../../../packages/devnet/src/beacon.ts";
-import { getNameKey } from "../../../packages/sdk/src/draws/draw-name.ts";
-import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
+import { getNameKey } from "../../../packages/sdk/src/chain/draws/draw-name.ts";
+import { getDrawDigest } from "../../../packages/sdk/src/chain/draws/registry.ts";
 import { startChain } from "./fixture.ts";
 import { realDraw } from "./unfair-jobs.ts";
 

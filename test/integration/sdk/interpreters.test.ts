@@ -5,7 +5,7 @@ import { interpretedBy, runtimes } from "@quorate/runtimes/internal";
 import { newestEngine } from "@quorate/sandbox/internal";
 import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { buildPackage } from "@quorate/testkit";
-import { listShownShared } from "../../../packages/sdk/src/certificates/show-package.ts";
+import { listShownShared } from "../../../packages/sdk/src/jobs/steps/results/show-package.ts";
 
 test("a script isn't identified where Ruby would run a file of its own library in its place", () => {
   const ruby = runtimes.find(({ name }) => name === "ruby");
@@ -26,7 +26,7 @@ for (const runtime of runtimes) {
     const manifest = { ...buildPackage().manifest, engine: newestEngine("wasi-p1"), program: file, args: ["-x"] };
     const pkg = interpretedBy({ ...runtime, contents: new Map() }, { manifest, files: new Map([[file, utf8("1")]]) });
     const program = identifyProgram(pkg);
-    const advice = `Add this to packages/sdk/src/certificates/interpreters.ts: ${JSON.stringify(runtime.files)}`;
+    const advice = `Add this to packages/sdk/src/programs/identify/interpreters.ts: ${JSON.stringify(runtime.files)}`;
     assert.equal(program.kind, "custom", advice);
     assert.deepEqual([program.file, program.args, program.mayHaveHiddenFiles], [file, ["-x"], false]);
     const carried = listShownShared(pkg.manifest).map(([name]) => name);

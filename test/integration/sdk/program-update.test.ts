@@ -10,7 +10,7 @@ import { createJobClient, memoryRunStore, type RunEvent, runBatch, runJob } from
 import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 import { getAbiItem } from "viem";
-import { findLockedPackage } from "../../../packages/sdk/src/draws/find-locked.ts";
+import { findLockedPackage } from "../../../packages/sdk/src/jobs/draws/find-locked.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";

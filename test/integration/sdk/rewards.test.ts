@@ -23,10 +23,10 @@ import type { JobClient } from "@quorate/sdk/jobs";
 import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire/internal";
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
-import { getRecordKey, sendRecord } from "../../../packages/sdk/src/links/result-registry.ts";
+import { getRecordKey, sendRecord } from "../../../packages/sdk/src/chain/result-registry.ts";
 import { getListName } from "../../../packages/sdk/src/links/reward-link.ts";
-import { seal } from "../../../packages/sdk/src/links/seal.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
+import { seal } from "../../../packages/sdk/src/verify/parse/seal.ts";
 import { type Chain, collect, jobOptions, requesterOf, startChain } from "./fixture.ts";
 import { getPlace, placed, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 

@@ -17,7 +17,7 @@ import {
 } from "@quorate/sdk/internal/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
 import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
-import { saveResult } from "../../../packages/sdk/src/requester/results/saved-result.ts";
+import { saveResult } from "../../../packages/sdk/src/jobs/steps/results/saved-result.ts";
 import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 

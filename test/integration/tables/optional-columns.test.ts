@@ -6,12 +6,10 @@ import { findProgram, type Program, programs } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import type { TableMapping } from "@quorate/tables/internal";
 import { type PublicClient, sha256 } from "viem";
-import { checkCertificate } from "../../../packages/sdk/src/certificates/check-certificate.ts";
-import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
-import { toFixedDraw } from "../../../packages/sdk/src/draws/to-fixed-draw.ts";
-import { checkLinkResult } from "../../../packages/sdk/src/links/check-link.ts";
+import { getDrawDigest } from "../../../packages/sdk/src/chain/draws/registry.ts";
 import { loadProgram } from "../../../packages/sdk/src/load/load-program.ts";
-import { NO_ORIGINAL, serializeRecord } from "../../../packages/sdk/src/tables/record.ts";
+import { NO_ORIGINAL, serializeRecord } from "../../../packages/sdk/src/programs/tables/record.ts";
+import { toFixedDraw } from "../../../packages/sdk/src/programs/to-fixed-draw.ts";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
 import {
   BY_BEACON,
@@ -22,6 +20,8 @@ import {
   SEED_TIME,
 } from "../../../packages/sdk/src/testing/locked-draw.ts";
 import { buildLink, buildResult, ELECTION, market } from "../../../packages/sdk/src/testing/opened-link.ts";
+import { checkCertificate } from "../../../packages/sdk/src/verify/check-certificate.ts";
+import { checkLinkResult } from "../../../packages/sdk/src/verify/check-link.ts";
 
 type Rows = readonly (readonly string[])[];
 

@@ -21,7 +21,7 @@ import {
 import { loadProgram } from "@quorate/sdk/node";
 import { testAddress } from "@quorate/testkit";
 import { concat, getAbiItem, pad, sha256, toFunctionSelector } from "viem";
-import { fetchAnnouncement } from "../../../packages/sdk/src/links/read-link.ts";
+import { fetchAnnouncement } from "../../../packages/sdk/src/verify/read/read-link.ts";
 import { packagePlainScript } from "../../support/plain-script.ts";
 import { unpackForTest } from "../../support/released.ts";
 import { checkSample, createLinkClient } from "./check-sample.ts";

@@ -1,38 +1,29 @@
-import { Mutex } from "@quorate/core/internal";
+import { waitForLock } from "@quorate/core/internal";
+import { sha256, stringToBytes } from "viem";
+import { memorySendingStore, type SendingStore } from "../chain/clients/sending-store.ts";
+import type { RunStore } from "../store/run-store.ts";
 
-/**
- * A lock and a journal of pending transactions for each account, so that no nonce or balance is used twice. Every
- * process that signs with the account must use the same store.
- */
-export type SendingStore = {
-  /**
-   * Runs a task under the account's lock, across all processes. The lock is released when the task or its process ends.
-   *
-   * @param account The key for a chain and account.
-   * @param signal Stops waiting for the lock, but doesn't abort the task.
-   */
-  alone<T>(account: string, task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /** Returns what {@link SendingStore.write} last stored for the account, or undefined. */
-  read(account: string): Promise<string | undefined>;
-  /** Stores an opaque string for the account. It's durable once the promise resolves. */
-  write(account: string, text: string): Promise<void>;
-};
+const RETRY_MS = 100;
 
-/** An in-memory sending store, for a process that doesn't share its accounts. */
-export function memorySendingStore(): SendingStore {
-  const turns = new Map<string, Mutex>();
-  const texts = new Map<string, string>();
+/** Keeps an account's pending transactions in a run store, so that processes that share it never use a nonce twice. */
+export function toSendingStore(store: RunStore): SendingStore {
+  const queue = memorySendingStore();
   return {
-    alone(account, task, signal) {
-      const lock = turns.get(account) ?? new Mutex();
-      turns.set(account, lock);
-      return lock.run(task, signal);
-    },
-    async read(account) {
-      return texts.get(account);
-    },
-    async write(account, text) {
-      texts.set(account, text);
-    },
+    alone: (account, task, signal) =>
+      queue.alone(
+        account,
+        async () => {
+          const unlock = await waitForLock(() => store.lock(toRunKey(account)), RETRY_MS, signal);
+          return await task().finally(unlock);
+        },
+        signal,
+      ),
+    read: (account) => store.get(toRunKey(account)),
+    write: (account, text) => store.put(toRunKey(account), text),
   };
+}
+
+/** Where a run store keeps a sending store's note and lock. */
+export function toRunKey(key: string): string {
+  return sha256(stringToBytes(key)).slice(2, 34);
 }

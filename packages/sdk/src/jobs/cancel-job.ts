@@ -1,11 +1,11 @@
 import { systemClock } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";
 import { saveState } from "./engine/saved-state.ts";
 import { getCurrent } from "./engine/state.ts";
 import { getRuntime } from "./runtime.ts";
+import type { CanceledRequest } from "./steps/request/cancel-request.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
 

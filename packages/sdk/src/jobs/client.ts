@@ -1,12 +1,12 @@
-import type { RunStore } from "../internal/storage/run-store.ts";
 import type { PackageRunner } from "../programs/preview-package.ts";
-import type { RequesterContext } from "../requester/context.ts";
+import type { RunStore } from "../store/run-store.ts";
+import type { RequesterContext } from "./steps/context.ts";
 import {
   bindRequester,
   createRequesterContext,
   type Requester,
   type RequesterOptions,
-} from "../requester/create-requester.ts";
+} from "./steps/create-requester.ts";
 
 /** Options of {@link createJobClient}. */
 export type JobClientOptions = RequesterOptions & {

@@ -7,8 +7,8 @@ import {
   termsOf,
   ZERO_ADDRESS,
 } from "@quorate/core/internal";
-import { completeJobOptions } from "../requester/request/build-request.ts";
-import type { JobOptions } from "../requester/request/job-options.ts";
+import { completeJobOptions } from "./steps/request/build-request.ts";
+import type { JobOptions } from "./steps/request/job-options.ts";
 
 /** One way for a job to end, with every provider at the maximum price. Amounts are in base units. */
 export type JobEnding = {

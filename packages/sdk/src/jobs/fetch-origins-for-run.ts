@@ -1,8 +1,8 @@
-import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "../origins/fetch-origins.ts";
-import { type OriginRecipe, parseJobRecipes } from "../origins/recipe.ts";
+import { type OriginRecipe, parseJobRecipes } from "../chain/origins/recipe.ts";
 import type { JobClient } from "./client.ts";
 import { hasPaid } from "./engine/claim.ts";
 import { getRunKey, hashForAccount } from "./engine/identity.ts";
+import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./origins/fetch-origins.ts";
 import { readOpenRuns } from "./storage/open-runs.ts";
 import { listUnclosedKeys } from "./storage/run-index.ts";
 import { parseRun } from "./storage/run-record.ts";

@@ -1,13 +1,13 @@
 import { isQuorateError, readProgramResult } from "@quorate/core/internal";
-import { withPlainJson } from "../internal/with-plain-json.ts";
-import { saveResult } from "../requester/results/saved-result.ts";
-import { requireRecord } from "../requester/tracking/recover-job.ts";
+import { withPlainJson } from "../common/with-plain-json.ts";
 import { drive } from "./engine/drive.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCost, getCurrent, getDishonest, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { hasLocalResult, isNew, type JobSession } from "./job-session.ts";
+import { saveResult } from "./steps/results/saved-result.ts";
+import { requireRecord } from "./steps/tracking/recover-job.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 
 /**

@@ -11,7 +11,7 @@ import {
   type RunLimits,
 } from "@quorate/core/internal";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox/internal";
-import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
+import { getIdleRunMs, TIME_MARGIN } from "../common/run-time.ts";
 import type { Headroom } from "../programs/preview-package.ts";
 import type { AutoLimits } from "./limits.ts";
 

@@ -1,27 +1,7 @@
 // For Quorate's own packages. Any release may change these.
 
-export { memoryRunStore, type Unlock } from "../internal/storage/run-store.ts";
 export * from "../jobs.ts";
-export {
-  type Bounds,
-  getDefaultWindows,
-  getQuorumBounds,
-  JOB_DEFAULTS,
-  JOB_LIMITS,
-  type ResolvedJobOptions,
-  resolveJobOptions,
-} from "../requester/request/job-options.ts";
-export {
-  type BondFate,
-  getBondFate,
-  getBondFates,
-  getJobCost,
-  getJobEscrow,
-  getJobOutcome,
-  getJobStage,
-  getVerdictName,
-  type JobStage,
-} from "../requester/tracking/job-status.ts";
+export { memoryRunStore, type Unlock } from "../store/run-store.ts";
 export type { BatchEvent, BatchProblem, BatchProgress, BatchProposal } from "./batch/types.ts";
 export { type CollectResultOptions, collectResult } from "./collect-result.ts";
 export { type JobEnding, listEndings } from "./endings.ts";
@@ -43,6 +23,26 @@ export { readJobCosts } from "./pricing/read-job-costs.ts";
 export { suggestNoResultFee, suggestSettlementFee } from "./pricing/settlement-fee.ts";
 export { startRun } from "./run-job.ts";
 export { getPeriod, listPeriods, type PeriodLength } from "./series/periods.ts";
+export {
+  type Bounds,
+  getDefaultWindows,
+  getQuorumBounds,
+  JOB_DEFAULTS,
+  JOB_LIMITS,
+  type ResolvedJobOptions,
+  resolveJobOptions,
+} from "./steps/request/job-options.ts";
+export {
+  type BondFate,
+  getBondFate,
+  getBondFates,
+  getJobCost,
+  getJobEscrow,
+  getJobOutcome,
+  getJobStage,
+  getVerdictName,
+  type JobStage,
+} from "./steps/tracking/job-status.ts";
 export { findRun, getRunCost, listRuns } from "./storage/run-record.ts";
 export type {
   AttemptOutcome,

@@ -12,14 +12,14 @@ import {
 } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
-import { mayBeBrowserFault } from "../internal/browser-fault.ts";
-import { describeFailure } from "../internal/describe-failure.ts";
+import { mayBeBrowserFault } from "../common/browser-fault.ts";
+import { describeFailure } from "../common/describe-failure.ts";
 import { type PreviewOptions, previewPackage } from "../programs/preview-package.ts";
-import { hashLocalResult } from "../requester/results/result-hash.ts";
-import type { JobRecord } from "../requester/storage/record.ts";
-import { updateRecord } from "../requester/storage/update-record.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { type FittedRun, isSameLimits } from "./fit-limits.ts";
+import { hashLocalResult } from "./steps/results/result-hash.ts";
+import type { JobRecord } from "./steps/storage/record.ts";
+import { updateRecord } from "./steps/storage/update-record.ts";
 
 type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
 

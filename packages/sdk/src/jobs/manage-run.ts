@@ -1,10 +1,7 @@
 // Reads, cancels and erases the run of a job by its idempotency key.
 import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorate/core/internal";
 import { type Hex, zeroHash } from "viem";
-import { withPlainJson } from "../internal/with-plain-json.ts";
-import type { CanceledRequest } from "../requester/request/cancel-request.ts";
-import { getEvidenceKey } from "../requester/results/saved-evidence.ts";
-import { getResultKey } from "../requester/results/saved-result.ts";
+import { withPlainJson } from "../common/with-plain-json.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
 import { type Claim, requireLock } from "./engine/claim.ts";
@@ -20,6 +17,9 @@ import {
   runCanceled,
 } from "./reservation.ts";
 import { getRuntime } from "./runtime.ts";
+import type { CanceledRequest } from "./steps/request/cancel-request.ts";
+import { getEvidenceKey } from "./steps/results/saved-evidence.ts";
+import { getResultKey } from "./steps/results/saved-result.ts";
 import { unindexJob } from "./storage/run-index.ts";
 import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
 import type { Run } from "./types.ts";

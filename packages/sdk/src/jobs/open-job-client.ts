@@ -1,4 +1,4 @@
-import type { NetworkClients } from "../directory/network-clients.ts";
+import type { NetworkClients } from "../market/directory/network-clients.ts";
 import { createJobClient, type JobClient, type JobClientOptions } from "./client.ts";
 
 /** What a front end adds to a network's clients for jobs: trust, stores, and how programs run on its platform. */

@@ -1,7 +1,7 @@
 // What the job workflows take, for `checkArguments`.
-import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import type { JobOptions } from "../requester/request/job-options.ts";
+import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
 import type { BatchOptions, BatchParameters } from "./batch/types.ts";
+import type { JobOptions } from "./steps/request/job-options.ts";
 import type { RunOptions, RunParameters } from "./types.ts";
 
 const JOB_OPTIONS: OptionNames<JobOptions> = {

@@ -1,6 +1,6 @@
 import { FatalError, utf8 } from "@quorate/core/internal";
 import { PROJECT_ENGINES, withLauncher } from "@quorate/sandbox/internal/project";
-import { encodeFiles } from "../internal/encode-files.ts";
+import { encodeFiles } from "../common/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";
 import type { RunParameters } from "./types.ts";

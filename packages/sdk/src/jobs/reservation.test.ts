@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode, testAddress } from "@quorate/testkit";
-import { memoryRunStore } from "../internal/storage/run-store.ts";
+import { memoryRunStore } from "../store/run-store.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
 import type { JobClient } from "./client.ts";
 import { getBatchKey, getRunKey } from "./engine/identity.ts";

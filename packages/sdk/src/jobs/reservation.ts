@@ -3,7 +3,7 @@
 // A cancellation saves a marker, and then looks for the run. The call saves its run, and then looks for a marker that
 // is new since it began. So at least one of them sees the other, also across processes, and neither has to wait.
 import { FatalError, systemClock, waitForLock } from "@quorate/core/internal";
-import type { RunStore } from "../internal/storage/run-store.ts";
+import type { RunStore } from "../store/run-store.ts";
 import type { JobClient } from "./client.ts";
 import { claim } from "./engine/claim.ts";
 import { getBatchKey, getRunKey } from "./engine/identity.ts";

@@ -1,6 +1,4 @@
 import type { Package } from "@quorate/core";
-import { uniqueAddresses } from "../requester/offers/gather-offers.ts";
-import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { saveState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getFirstJob, lowerLimits, type RunState } from "./engine/state.ts";
@@ -10,6 +8,8 @@ import { addFees } from "./prepare/price.ts";
 import type { JobCall } from "./prepare/types.ts";
 import { resolveRunTerms } from "./pricing/prices.ts";
 import { getRequestOptions } from "./second-panel.ts";
+import { uniqueAddresses } from "./steps/offers/gather-offers.ts";
+import { requireRecord } from "./steps/tracking/recover-job.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
 

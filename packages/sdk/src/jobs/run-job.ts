@@ -1,8 +1,7 @@
 import type { Hex } from "viem";
-import { checkArguments } from "../internal/check-arguments.ts";
-import type { RunStore } from "../internal/storage/run-store.ts";
-import { withPlainJson } from "../internal/with-plain-json.ts";
-import { readPaymentStatus } from "../requester/payment/unpaid.ts";
+import { checkArguments } from "../common/check-arguments.ts";
+import { withPlainJson } from "../common/with-plain-json.ts";
+import type { RunStore } from "../store/run-store.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { requireFunds } from "./engine/checks.ts";
 import { publishPart } from "./engine/request.ts";
@@ -13,6 +12,7 @@ import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.t
 import type { JobDraft } from "./prepare/types.ts";
 import { withReservation } from "./reservation.ts";
 import { resumeSession } from "./resume-session.ts";
+import { readPaymentStatus } from "./steps/payment/unpaid.ts";
 import { toDraft } from "./to-draft.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";

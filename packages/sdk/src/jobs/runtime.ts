@@ -1,9 +1,9 @@
 import { type Hex, waitForLock } from "@quorate/core/internal";
-import type { Unlock } from "../internal/storage/run-store.ts";
-import type { RequesterContext } from "../requester/context.ts";
-import { type JobLock, JobOpener, type OnCanceled } from "../requester/payment/job-opener.ts";
+import type { Unlock } from "../store/run-store.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { recordJobEnd } from "./pricing/daily-ledger.ts";
+import type { RequesterContext } from "./steps/context.ts";
+import { type JobLock, JobOpener, type OnCanceled } from "./steps/payment/job-opener.ts";
 
 /** What the calls on one client share. */
 export type ClientRuntime = { readonly context: RequesterContext; readonly opener: JobOpener };

@@ -1,13 +1,13 @@
 import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core/internal";
 import type { Address } from "viem";
-import { getStanding } from "../actions/get-standing.ts";
-import { findBidders } from "../requester/offers/find-bidders.ts";
-import { hasAddress, type PanelPreferences, uniqueAddresses } from "../requester/offers/gather-offers.ts";
-import { completeJobOptions } from "../requester/request/build-request.ts";
-import type { JobOptions } from "../requester/request/job-options.ts";
-import type { JobRecord } from "../requester/storage/record.ts";
+import { getStanding } from "../chain/actions/get-standing.ts";
 import type { JobClient } from "./client.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./pricing/budget.ts";
+import { findBidders } from "./steps/offers/find-bidders.ts";
+import { hasAddress, type PanelPreferences, uniqueAddresses } from "./steps/offers/gather-offers.ts";
+import { completeJobOptions } from "./steps/request/build-request.ts";
+import type { JobOptions } from "./steps/request/job-options.ts";
+import type { JobRecord } from "./steps/storage/record.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
 
 type End = NonNullable<RunAttempt["end"]>;

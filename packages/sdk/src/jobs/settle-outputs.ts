@@ -8,7 +8,7 @@ import {
   type Verdict,
   ZERO_ADDRESS,
 } from "@quorate/core/internal";
-import { completeJobOptions } from "../requester/request/build-request.ts";
+import { completeJobOptions } from "./steps/request/build-request.ts";
 
 /** What the settlement rules make of one provider's result. Amounts are in base units. */
 export type SettledOutput = {

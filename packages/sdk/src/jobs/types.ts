@@ -1,16 +1,16 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
+import type { Selection } from "../market/trust/select-offers.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
-import type { DiagnoseOffersOptions } from "../requester/offers/diagnose-offers.ts";
-import type { ReceivedOffer } from "../requester/offers/examine-offer.ts";
-import type { OpenedJob, OpenSelectedJobOptions } from "../requester/payment/open-selected-job.ts";
-import type { JobOptions } from "../requester/request/job-options.ts";
-import type { PublishVia } from "../requester/request/publish.ts";
-import type { ChainWait } from "../requester/results/wait-for-finality.ts";
-import type { JobView } from "../requester/tracking/job-view.ts";
-import type { Selection } from "../trust/select-offers.ts";
 import type { AutoLimits } from "./limits.ts";
+import type { DiagnoseOffersOptions } from "./steps/offers/diagnose-offers.ts";
+import type { ReceivedOffer } from "./steps/offers/examine-offer.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "./steps/payment/open-selected-job.ts";
+import type { JobOptions } from "./steps/request/job-options.ts";
+import type { PublishVia } from "./steps/request/publish.ts";
+import type { ChainWait } from "./steps/results/wait-for-finality.ts";
+import type { JobView } from "./steps/tracking/job-view.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {

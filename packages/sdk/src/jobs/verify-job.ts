@@ -1,14 +1,14 @@
 import { escrowOf, Outcome, type Package, termsOf, Verdict, ZERO_HASH } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { Hex } from "viem";
-import { explain } from "../requester/context.ts";
-import type { JobRecord } from "../requester/storage/record.ts";
-import type { JobView, SeatView } from "../requester/tracking/job-view.ts";
-import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { getMaxJobCost } from "./pricing/budget.ts";
 import { getRequestOptions, needsSecondPanel } from "./second-panel.ts";
+import { explain } from "./steps/context.ts";
+import type { JobRecord } from "./steps/storage/record.ts";
+import type { JobView, SeatView } from "./steps/tracking/job-view.ts";
+import { requireRecord } from "./steps/tracking/recover-job.ts";
 import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
 
 /**

@@ -1,11 +1,8 @@
 // Takes a job from its call to a session of the engine: on its paid run if it has one, and otherwise on a new one.
 import { FatalError, type Package, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
-import { toPackage } from "../internal/encode-files.ts";
+import { toPackage } from "../common/encode-files.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
-import { resolveVia } from "../requester/payment/resolve-via.ts";
-import { assertNotCanceled } from "../requester/storage/update-record.ts";
-import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { type Claim, claimJobRun, claimNewRun, type FoundRun, idReused, requireLock } from "./engine/claim.ts";
 import { isSavedId } from "./engine/identity.ts";
@@ -25,6 +22,9 @@ import type { JobCall, JobDraft, PackagedDraft, SizedWork } from "./prepare/type
 import { resolveRunTerms } from "./pricing/prices.ts";
 import { repeatSession } from "./resume-session.ts";
 import { getRuntime } from "./runtime.ts";
+import { resolveVia } from "./steps/payment/resolve-via.ts";
+import { assertNotCanceled } from "./steps/storage/update-record.ts";
+import { requireRecord } from "./steps/tracking/recover-job.ts";
 import { indexCall, isRunWithoutId, markKnown } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";

@@ -5,23 +5,23 @@ import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core/interna
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { parseLinkBlock } from "@quorate/wire/internal";
 import { createPublicClient, custom, fallback, getCreate2Address, type Hex, type PublicClient } from "viem";
-import { commitDraw } from "../draws/commit-draw.ts";
-import { REGISTRY_INIT_CODE } from "../draws/deploy-draw-registry.ts";
-import { DRAW_REGISTRY, getDrawDigest } from "../draws/registry.ts";
-import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
-import { listStates, OWN_ELECTION, setUpLink } from "../testing/announced-link.ts";
-import { failWith } from "../testing/fake-chain.ts";
-import { DRAW, LOCKED } from "../testing/locked-draw.ts";
-import { announce, requireServed } from "./announce.ts";
-import { openLink } from "./read-link.ts";
+import { REGISTRY_INIT_CODE } from "../chain/draws/deploy-draw-registry.ts";
+import { DRAW_REGISTRY, getDrawDigest } from "../chain/draws/registry.ts";
 import {
   deployResultRegistry,
   getRecordKey,
   RESULT_REGISTRY,
   RESULT_REGISTRY_SALT,
   sendRecord,
-} from "./result-registry.ts";
-import { MAX_INFLATED_BYTES } from "./seal.ts";
+} from "../chain/result-registry.ts";
+import { CREATE2_PROXY } from "../chain/sending/deploy-singleton.ts";
+import { commitDraw } from "../jobs/draws/commit-draw.ts";
+import { listStates, OWN_ELECTION, setUpLink } from "../testing/announced-link.ts";
+import { failWith } from "../testing/fake-chain.ts";
+import { DRAW, LOCKED } from "../testing/locked-draw.ts";
+import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
+import { openLink } from "../verify/read/read-link.ts";
+import { announce, requireServed } from "./announce.ts";
 
 const RAFFLE = { ...OWN_ELECTION, name: "May raffle", program: DRAW, settings: {} };
 

@@ -1,12 +1,12 @@
 import { cidOfRawHash, FatalError, isQuorateError, MAX_BLOCK_BYTES } from "@quorate/core/internal";
 import { encodeLinkBlock, type RelayClient } from "@quorate/wire/internal";
 import { sha256 } from "viem";
-import { readCommitment } from "../draws/registry.ts";
-import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
-import { generateLinkKey } from "./link.ts";
-import { type LinkBlocks, type LinkClient, listBlocks, type OpenedLink } from "./read-link.ts";
-import { readResultRecords, requireRegistry } from "./result-registry.ts";
-import { seal } from "./seal.ts";
+import { readCommitment } from "../chain/draws/registry.ts";
+import { readResultRecords, requireRegistry } from "../chain/result-registry.ts";
+import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "../verify/parse/announcement.ts";
+import { generateLinkKey } from "../verify/parse/link.ts";
+import { seal } from "../verify/parse/seal.ts";
+import { type LinkBlocks, type LinkClient, listBlocks, type OpenedLink } from "../verify/read/read-link.ts";
 
 type Call = { readonly signal?: AbortSignal | undefined };
 

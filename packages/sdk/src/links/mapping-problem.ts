@@ -11,7 +11,7 @@ import {
   type TableMapping,
   writeTable,
 } from "@quorate/tables/internal";
-import type { LinkAnnouncement } from "./announcement.ts";
+import type { LinkAnnouncement } from "../verify/parse/announcement.ts";
 
 type Rules = Pick<LinkAnnouncement, "program" | "settings" | "mapping" | "keepLines" | "skipLines">;
 

@@ -9,22 +9,22 @@ import {
 } from "@quorate/core/internal";
 import { settingsOf } from "@quorate/programs/internal";
 import type { Address } from "viem";
-import { identifyProgram } from "../certificates/identify-program.ts";
-import { certificateWording } from "../certificates/wording.ts";
-import { getDrawDigest } from "../draws/registry.ts";
-import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
-import { toFixedDraw } from "../draws/to-fixed-draw.ts";
-import type { RuleFindings } from "../rules/check-rules.ts";
-import type { IdentifiedJob } from "../rules/coverage.ts";
-import { canShowBallots } from "../tables/sort-ballots.ts";
-import { tableWording } from "../tables/wording.ts";
-import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
-import { isDraw } from "./announcement.ts";
-import { compareColumns, withColumnCaveats } from "./optional-columns.ts";
-import { type LinkResult, type OpenedLink, requireKnownResults } from "./read-link.ts";
-import { MAX_RESULTS } from "./result-registry.ts";
-import { deflate, MAX_INFLATED_BYTES } from "./seal.ts";
-import { linkWording as words } from "./wording.ts";
+import { getDrawDigest } from "../chain/draws/registry.ts";
+import { MAX_RESULTS } from "../chain/result-registry.ts";
+import { identifyProgram } from "../programs/identify/identify-program.ts";
+import type { IdentifiedJob } from "../programs/rules/coverage.ts";
+import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
+import { canShowBallots } from "../programs/tables/sort-ballots.ts";
+import { toFixedDraw } from "../programs/to-fixed-draw.ts";
+import { compareRules, hasAnnouncedName } from "../verify/compare/announced-rules.ts";
+import type { RuleFindings } from "../verify/compare/check-rules.ts";
+import { compareColumns, withColumnCaveats } from "../verify/compare/optional-columns.ts";
+import { isDraw } from "../verify/parse/announcement.ts";
+import { deflate, MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
+import { type LinkResult, type OpenedLink, requireKnownResults } from "../verify/read/read-link.ts";
+import { linkWording as words } from "../verify/verdict/link-wording.ts";
+import { tableWording } from "../verify/verdict/table-wording.ts";
+import { certificateWording } from "../verify/verdict/wording.ts";
 
 /** The job that an organizer is about to run. */
 export type PlannedJob = {
@@ -150,7 +150,7 @@ async function listTableClauses(
 ): Promise<readonly string[]> {
   const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
   // It imports the table reader, which a page with a link's rules doesn't need.
-  const { checkTables } = await import("../tables/check-tables.ts");
+  const { checkTables } = await import("../verify/compare/check-tables.ts");
   const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
   if (typeof found === "string") throw rulesDiffer(found);
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readDistributor } from "../rewards/read-distributor.ts";
 import { DISTRIBUTOR, FakeDistributor, PROPOSED, REWARD } from "../testing/fake-distributor.ts";
+import type { RewardAnnouncement } from "../verify/parse/reward-announcement.ts";
 import { type LinkedRewards, planRewardClaim } from "./plan-reward-claim.ts";
-import type { RewardAnnouncement } from "./reward-announcement.ts";
+import { readDistributor } from "./rewards/read-distributor.ts";
 
 type Case = LinkedRewards & { readonly secondsLeft?: number; readonly claimed?: bigint; readonly paid?: bigint };
 

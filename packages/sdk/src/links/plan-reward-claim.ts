@@ -1,10 +1,10 @@
 import type { Reward } from "@quorate/programs";
-import type { MarketClient } from "../client/market-client.ts";
-import { read } from "../internal/reading/read.ts";
-import { distributorAbi } from "../rewards/distributor.ts";
-import { previewRewardClaim, type RewardClaimPreview } from "../rewards/preview-reward-claim.ts";
-import { isProposalDue } from "../rewards/read-distributor.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { read } from "../chain/reading/read.ts";
 import type { OpenedRewardLink } from "./reward-link.ts";
+import { distributorAbi } from "./rewards/distributor.ts";
+import { previewRewardClaim, type RewardClaimPreview } from "./rewards/preview-reward-claim.ts";
+import { isProposalDue } from "./rewards/read-distributor.ts";
 
 /** An account's entries in those of a link's lists that were found. */
 export type LinkedRewards = { readonly active?: Reward | undefined; readonly proposed?: Reward | undefined };

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { MAX_BLOCK_BYTES } from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
+import { getRecordKey, MAX_RESULTS, RESULT_REGISTRY } from "../chain/result-registry.ts";
 import { certifyJob, FIRST_COUNT, listStates, OWN_ELECTION, RECOUNT, setUpLink } from "../testing/announced-link.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { failWith, rpcError } from "../testing/fake-chain.ts";
@@ -11,12 +12,11 @@ import { BY_BEACON, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
 import { memoryRelays } from "../testing/memory-relays.ts";
 import { COUNT } from "../testing/opened-link.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
+import { showsData } from "../verify/check-link.ts";
+import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
+import { listBlocks, type OpenedLink, openLink } from "../verify/read/read-link.ts";
 import { announce } from "./announce.ts";
-import { showsData } from "./check-link.ts";
 import { keepLink, publishResult } from "./publish-result.ts";
-import { listBlocks, type OpenedLink, openLink } from "./read-link.ts";
-import { getRecordKey, MAX_RESULTS, RESULT_REGISTRY } from "./result-registry.ts";
-import { MAX_INFLATED_BYTES } from "./seal.ts";
 
 const listJobs = ({ results }: OpenedLink) => results.map((result) => result.state === "found" && result.jobId);
 const listShown = ({ results }: OpenedLink) =>

@@ -10,20 +10,25 @@ import {
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire/internal";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { type Certificate, certificateToJson } from "../certificates/certificate.ts";
-import { packContents } from "../certificates/link.ts";
-import { openShown } from "../certificates/open-shown.ts";
-import { certificateWording } from "../certificates/wording.ts";
-import { requireAccount } from "../internal/sending/send-call.ts";
-import { untilMined } from "../internal/sending/until-mined.ts";
-import type { Requester } from "../requester/index.ts";
-import { certifyLasting } from "../requester/results/certify-lasting.ts";
-import { canShowBallots } from "../tables/sort-ballots.ts";
-import { uploadLink } from "./announce.ts";
-import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
-import { isDraw, type LinkAnnouncement } from "./announcement.ts";
-import { showsData } from "./check-link.ts";
-import { linkFull, rulesDiffer } from "./plan-result.ts";
+import {
+  deployResultRegistry,
+  getRecordKey,
+  MAX_RESULTS,
+  type ResultRecord,
+  sendRecord,
+} from "../chain/result-registry.ts";
+import { requireAccount } from "../chain/sending/send-call.ts";
+import { untilMined } from "../chain/sending/until-mined.ts";
+import type { Requester } from "../jobs/steps/index.ts";
+import { certifyLasting } from "../jobs/steps/results/certify-lasting.ts";
+import { canShowBallots } from "../programs/tables/sort-ballots.ts";
+import { showsData } from "../verify/check-link.ts";
+import { compareRules, hasAnnouncedName } from "../verify/compare/announced-rules.ts";
+import { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
+import { type Certificate, certificateToJson } from "../verify/parse/certificate.ts";
+import { packContents } from "../verify/parse/certificate-link.ts";
+import { openShown } from "../verify/parse/open-shown.ts";
+import { seal } from "../verify/parse/seal.ts";
 import {
   getKeptUntil,
   type LinkBlocks,
@@ -33,10 +38,11 @@ import {
   type OpenedLink,
   openLink,
   requireKnownResults,
-} from "./read-link.ts";
-import { deployResultRegistry, getRecordKey, MAX_RESULTS, type ResultRecord, sendRecord } from "./result-registry.ts";
-import { seal } from "./seal.ts";
-import { linkWording as words } from "./wording.ts";
+} from "../verify/read/read-link.ts";
+import { linkWording as words } from "../verify/verdict/link-wording.ts";
+import { certificateWording } from "../verify/verdict/wording.ts";
+import { uploadLink } from "./announce.ts";
+import { linkFull, rulesDiffer } from "./plan-result.ts";
 
 /** What {@link publishResult} works with. A `JobClient` has all but the relays. */
 export type PublishClient = LinkClient & {

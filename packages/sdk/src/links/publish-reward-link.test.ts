@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { it } from "node:test";
 import { ZERO_HASH } from "@quorate/core/internal";
-import { generateLinkKey } from "./link.ts";
+import { generateLinkKey } from "../verify/parse/link.ts";
 import { sealList } from "./publish-reward-link.ts";
 import { isListBounded, MAX_LIST_ROWS } from "./reward-link.ts";
 

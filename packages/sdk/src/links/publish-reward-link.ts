@@ -11,18 +11,19 @@ import {
 } from "@quorate/core/internal";
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual, sha256 } from "viem";
-import { findApp } from "../checks/find-app.ts";
-import { read } from "../internal/reading/read.ts";
-import { requireAccount } from "../internal/sending/send-call.ts";
-import { untilMined } from "../internal/sending/until-mined.ts";
-import type { Requester } from "../requester/index.ts";
+import { read } from "../chain/reading/read.ts";
+import { getRecordKey, isAccepted, MAX_RESULTS, readResultRecords, requireRegistry } from "../chain/result-registry.ts";
+import { requireAccount } from "../chain/sending/send-call.ts";
+import { untilMined } from "../chain/sending/until-mined.ts";
+import type { Requester } from "../jobs/steps/index.ts";
+import { findApp } from "../queries/checks/find-app.ts";
+import { formatLink, generateLinkKey, type Link } from "../verify/parse/link.ts";
+import { encodeLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
+import { encodeRewardAnnouncement } from "../verify/parse/reward-announcement.ts";
+import { seal } from "../verify/parse/seal.ts";
+import { getKeptUntil, type LinkSource } from "../verify/read/read-link.ts";
 import { uploadLink } from "./announce.ts";
-import { formatLink, generateLinkKey, type Link } from "./link.ts";
-import { encodeLinkFile, parseLinkFile } from "./link-file.ts";
 import { keepLink, type PublishClient, recordBlock } from "./publish-result.ts";
-import { getKeptUntil, type LinkSource } from "./read-link.ts";
-import { getRecordKey, isAccepted, MAX_RESULTS, readResultRecords, requireRegistry } from "./result-registry.ts";
-import { encodeRewardAnnouncement } from "./reward-announcement.ts";
 import {
   fetchList,
   findReward,
@@ -33,7 +34,6 @@ import {
   openRewardLink,
   type RewardList,
 } from "./reward-link.ts";
-import { seal } from "./seal.ts";
 
 /** The parts of a `JobClient` that {@link publishRewardLink} uses. */
 type PublisherClient = PublishClient & {

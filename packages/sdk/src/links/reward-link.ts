@@ -4,12 +4,18 @@ import { type Reward, rewardOf } from "@quorate/programs";
 import { parseLinkBlock } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
-import { type DistributorState, readDistributor } from "../rewards/read-distributor.ts";
-import type { Link } from "./link.ts";
-import { fetchBlock, fetchLinkContent, type LinkClient, type LinkSource, requireMarket } from "./read-link.ts";
-import { type ResultRecord, readResultRecords } from "./result-registry.ts";
-import { parseRewardAnnouncement, type RewardAnnouncement } from "./reward-announcement.ts";
-import { unseal } from "./seal.ts";
+import { type ResultRecord, readResultRecords } from "../chain/result-registry.ts";
+import type { Link } from "../verify/parse/link.ts";
+import { parseRewardAnnouncement, type RewardAnnouncement } from "../verify/parse/reward-announcement.ts";
+import { unseal } from "../verify/parse/seal.ts";
+import {
+  fetchBlock,
+  fetchLinkContent,
+  type LinkClient,
+  type LinkSource,
+  requireMarket,
+} from "../verify/read/read-link.ts";
+import { type DistributorState, readDistributor } from "./rewards/read-distributor.ts";
 
 /** The input of `reward-root`, for the standard tree. */
 export type RewardList = {

@@ -1,7 +1,7 @@
 import { equalBytes, FatalError, type Package } from "@quorate/core/internal";
-import type { FetchedOrigin } from "../origins/fetch-origins.ts";
-import { encodeOrigins, invalidOrigin } from "../origins/recipe.ts";
-import { hasOrigins } from "../origins/variables.ts";
+import { encodeOrigins, invalidOrigin } from "../chain/origins/recipe.ts";
+import { hasOrigins } from "../chain/origins/variables.ts";
+import type { FetchedOrigin } from "../jobs/origins/fetch-origins.ts";
 import type { ProgramSource } from "./types.ts";
 
 /**

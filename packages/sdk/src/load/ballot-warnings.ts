@@ -2,9 +2,9 @@
 import type { Package } from "@quorate/core";
 import { nativeFormat, type Program, settingsOf, takesCandidates } from "@quorate/programs/internal";
 import { createRowFilter } from "@quorate/tables/internal";
-import { quote } from "../tables/describe-choices.ts";
-import { areBallotsSorted, canShowBallots } from "../tables/sort-ballots.ts";
-import type { PreparedFile } from "../tables/write-record.ts";
+import { quote } from "../programs/tables/describe-choices.ts";
+import { areBallotsSorted, canShowBallots } from "../programs/tables/sort-ballots.ts";
+import type { PreparedFile } from "../programs/tables/write-record.ts";
 import type { OptionSpelling } from "./types.ts";
 
 type Misspelling = NonNullable<NonNullable<PreparedFile["input"]["ballots"]>["misspelling"]>;

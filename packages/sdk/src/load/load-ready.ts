@@ -9,9 +9,9 @@ import {
   settingsProblem,
 } from "@quorate/programs/internal";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
-import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { resolveLimits } from "../jobs/limits.ts";
-import { requireHolders } from "../origins/require-holders.ts";
+import { requireHolders } from "../jobs/origins/require-holders.ts";
+import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
 import { readFiles } from "./ready-files.ts";

@@ -2,7 +2,7 @@
 // of a table that a stored lock may be of. One is only used if the lock has its hash.
 import { FatalError } from "@quorate/core";
 import { type Cells, LEFT_OUT_REASONS, type PrepareOptions, type RawRow } from "@quorate/tables/internal";
-import type { PreparedFile } from "../tables/write-record.ts";
+import type { PreparedFile } from "../programs/tables/write-record.ts";
 import type { AskAboutTable } from "./types.ts";
 
 /** Another way to read a draw's table. It doesn't hide unused columns. */

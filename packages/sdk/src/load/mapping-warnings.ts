@@ -1,8 +1,8 @@
 // What a mapping sends, and what it does to a certificate's verdict. The user has to know both before they pay.
 import type { PrepareOptions, RowFilter } from "@quorate/tables/internal";
-import { quote } from "../tables/describe-choices.ts";
-import { hasDroppedRows, listPickingFilters } from "../tables/left-out.ts";
-import { type PreparedFile, recordTable } from "../tables/write-record.ts";
+import { quote } from "../programs/tables/describe-choices.ts";
+import { hasDroppedRows, listPickingFilters } from "../programs/tables/left-out.ts";
+import { type PreparedFile, recordTable } from "../programs/tables/write-record.ts";
 
 const AMBER = "the certificate's verdict will be amber";
 const ADVISE_PUBLIC = 'For a green one, filter by a column that names nobody, and announce it with "public": true.';

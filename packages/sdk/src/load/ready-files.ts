@@ -1,7 +1,7 @@
 import { basename, normalize } from "node:path";
 import { FatalError, isSafeFileName, MAX_FILES, safeFileNames, shellWord } from "@quorate/core/internal";
 import { toPackageName } from "@quorate/core/internal/node";
-import { encodeFiles } from "../internal/encode-files.ts";
+import { encodeFiles } from "../common/encode-files.ts";
 import { expandSentData, nameInPackage, parseNamedFile, readInput, requirePackageSize } from "./read-files.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling, ProgramSource } from "./types.ts";

@@ -20,10 +20,10 @@ import {
   requireTableSize,
   reviewMapping,
 } from "@quorate/tables/internal";
-import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
-import { getFormatOptions } from "../tables/record.ts";
-import { unlessRefused } from "../tables/unless-refused.ts";
-import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../tables/write-record.ts";
+import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
+import { getFormatOptions } from "../programs/tables/record.ts";
+import { unlessRefused } from "../programs/tables/unless-refused.ts";
+import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../programs/tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
 import { listBallotWarnings, listCountWarnings } from "./ballot-warnings.ts";
 import { type LockedReading, listLockedReadings, withoutUnmatched } from "./locked-readings.ts";

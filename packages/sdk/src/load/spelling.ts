@@ -1,5 +1,5 @@
 import { withAnswer } from "@quorate/tables/internal";
-import { spellSourceOption } from "../internal/spell-option.ts";
+import { spellSourceOption } from "../common/spell-option.ts";
 import type { OptionSpelling } from "./types.ts";
 
 /** Spells options as the members of a `ProgramSource`. */

@@ -1,6 +1,6 @@
 import { decodeText, FatalError, readJson } from "@quorate/core/internal";
 import type { PrepareOptions } from "@quorate/tables/internal";
-import { getFormatOptions, parseTableMapping } from "../tables/record.ts";
+import { getFormatOptions, parseTableMapping } from "../programs/tables/record.ts";
 import { readInput } from "./read-files.ts";
 import type { OptionSpelling, TableOptions } from "./types.ts";
 

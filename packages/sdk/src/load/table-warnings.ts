@@ -1,6 +1,6 @@
 // What a script is told about a ready program's table, where nobody can be asked.
 import { describeGuessedLines } from "@quorate/tables/internal";
-import type { PreparedFile } from "../tables/write-record.ts";
+import type { PreparedFile } from "../programs/tables/write-record.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";
 

@@ -2,8 +2,8 @@ import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
 import type { LimitOptions } from "../jobs/limits.ts";
-import type { FetchedOrigin } from "../origins/fetch-origins.ts";
-import type { MapTask } from "../tasks/package-tasks.ts";
+import type { FetchedOrigin } from "../jobs/origins/fetch-origins.ts";
+import type { MapTask } from "../programs/tasks/package-tasks.ts";
 
 /** A program and its inputs. Paths are relative to the working directory. */
 export type ProgramSource = {

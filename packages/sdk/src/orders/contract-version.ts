@@ -1,5 +1,5 @@
 import { toFunctionSelector } from "viem";
-import { read } from "../internal/reading/read.ts";
+import { read } from "../chain/reading/read.ts";
 import type { Keeper } from "./keeper.ts";
 
 const PUSH4 = "63";

@@ -1,6 +1,6 @@
 import { FatalError, RetryableError, resultHashOf } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
-import { getJob } from "../actions/get-job.ts";
+import { getJob } from "../chain/actions/get-job.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";
 import { createOrderJobClient } from "./open-order-job.ts";
 import { encodeOrderCall } from "./order-actions.ts";

@@ -1,8 +1,8 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex, hexToBytes } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
-import { read } from "../internal/reading/read.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { read } from "../chain/reading/read.ts";
 import { findLogFromTime } from "./find-log-from-time.ts";
 import { getProgramId, type OrderProgram, type ProgramFile, parseProgramFiles } from "./program.ts";
 

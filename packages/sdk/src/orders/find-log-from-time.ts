@@ -1,11 +1,11 @@
 import { FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
-import { awaitEvent } from "../internal/reading/await-event.ts";
-import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
-import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
-import { getBlockHead } from "../internal/reading/head.ts";
-import { isPruned } from "../internal/reading/probe-history.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { awaitEvent } from "../chain/reading/await-event.ts";
+import { findBlockByTime } from "../chain/reading/find-block-by-time.ts";
+import { type FoundLog, findLogs } from "../chain/reading/find-log.ts";
+import { getBlockHead } from "../chain/reading/head.ts";
+import { isPruned } from "../chain/reading/probe-history.ts";
 
 /** The event is in one of the few blocks with its timestamp, so a long search means that the endpoint lacks it. */
 const MAX_REQUESTS = 30;

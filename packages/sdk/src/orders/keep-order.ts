@@ -1,13 +1,13 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
 import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core/internal";
 import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
-import { getJob } from "../actions/get-job.ts";
-import { encodeSettleJob } from "../actions/settle-job.ts";
-import { ContractRefused } from "../errors/errors.ts";
-import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { type BlockHead, getBlockHead } from "../internal/reading/head.ts";
-import { read } from "../internal/reading/read.ts";
-import { hasAddress } from "../requester/offers/gather-offers.ts";
+import { getJob } from "../chain/actions/get-job.ts";
+import { encodeSettleJob } from "../chain/actions/settle-job.ts";
+import { ContractRefused } from "../chain/errors/errors.ts";
+import { type BlockHead, getBlockHead } from "../chain/reading/head.ts";
+import { read } from "../chain/reading/read.ts";
+import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
+import { hasAddress } from "../jobs/steps/offers/gather-offers.ts";
 import { isVersion1 } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
 import {

@@ -8,12 +8,12 @@ import {
   isAddressEqual,
   sha256,
 } from "viem";
-import { requireTokens } from "../actions/deposit.ts";
-import { getApprovalCalls } from "../actions/paying/pay-and-send.ts";
-import type { MarketClient } from "../client/market-client.ts";
-import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
-import type { EncodedCall, WriteOptions, WriteResult } from "../internal/sending/types.ts";
+import { requireTokens } from "../chain/actions/deposit.ts";
+import { getApprovalCalls } from "../chain/actions/paying/pay-and-send.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { requireAccount, sendCall } from "../chain/sending/send-call.ts";
+import type { EncodedCall, WriteOptions, WriteResult } from "../chain/sending/types.ts";
+import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
 import { getOrderId, type Order, type OrderTerms, type PlacedOrder } from "./order.ts";
 import { withOrderErrors } from "./order-errors.ts";
 import { toPlacedOrder } from "./read-orders.ts";

@@ -1,7 +1,7 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { decodeErrorResult, type Hex } from "viem";
-import type { ContractErrorRow } from "../errors/contract-errors.ts";
-import { ContractRefused, decodeContractError, getRevertData } from "../errors/errors.ts";
+import type { ContractErrorRow } from "../chain/errors/contract-errors.ts";
+import { ContractRefused, decodeContractError, getRevertData } from "../chain/errors/errors.ts";
 
 const docsPath = "protocol/orders.md#actions";
 

@@ -1,12 +1,12 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
 import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from "@quorate/core/internal";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex } from "viem";
-import { findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
-import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
-import { awaitEvent } from "../internal/reading/await-event.ts";
-import { findLog, findLogs } from "../internal/reading/find-log.ts";
-import { read } from "../internal/reading/read.ts";
-import { deriveJobKeys, publicSecret } from "../requester/storage/derive-job-keys.ts";
+import { findJobLogInBlock, findJobLogNear, type JobLog } from "../chain/actions/job-logs.ts";
+import { getMarketDomain, type MarketClient } from "../chain/clients/market-client.ts";
+import { awaitEvent } from "../chain/reading/await-event.ts";
+import { findLog, findLogs } from "../chain/reading/find-log.ts";
+import { read } from "../chain/reading/read.ts";
+import { deriveJobKeys, publicSecret } from "../jobs/steps/storage/derive-job-keys.ts";
 import type { KeeperContext } from "./keeper.ts";
 import type { PreparedOrder } from "./prepare-order.ts";
 import { getOrderLogs } from "./read-orders.ts";

@@ -2,7 +2,7 @@ import { jobOrdersAbi } from "@quorate/abi";
 import { defaultCarrierFee } from "@quorate/core/internal";
 import { type Address, decodeEventLog, encodeAbiParameters, getAbiItem, type Hex, keccak256, slice } from "viem";
 import { getMaxJobCost } from "../jobs/pricing/budget.ts";
-import type { JobOptions } from "../requester/request/job-options.ts";
+import type { JobOptions } from "../jobs/steps/request/job-options.ts";
 
 /** Who may compute an order, for how much and by when. Amounts are in base units, and times in seconds. */
 export type OrderTerms = {

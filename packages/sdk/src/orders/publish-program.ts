@@ -1,10 +1,10 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, encodeFunctionData, size } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
-import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { sendCall } from "../internal/sending/send-call.ts";
-import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { sendCall } from "../chain/sending/send-call.ts";
+import type { WriteOptions, WriteResult } from "../chain/sending/types.ts";
+import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
 import { listProgramFiles, type OrderProgram } from "./program.ts";
 
 /** Nodes don't relay a transaction above 128 KiB. This leaves room for its other fields. */

@@ -1,9 +1,9 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Address, encodeEventTopics, type Hex, sha256, zeroAddress } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
-import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
-import { read } from "../internal/reading/read.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { type FoundLog, findLogs } from "../chain/reading/find-log.ts";
+import { read } from "../chain/reading/read.ts";
 import { findLogFromTime } from "./find-log-from-time.ts";
 import {
   decodeOrderLog,

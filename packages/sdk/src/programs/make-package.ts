@@ -15,7 +15,7 @@ import {
   shareFile,
 } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import { encodeFiles } from "../internal/encode-files.ts";
+import { encodeFiles } from "../common/encode-files.ts";
 
 /** Parameters of {@link makePackage}. */
 export type MakePackageParameters = {

@@ -3,7 +3,7 @@ import type { Program, ProgramDescription } from "@quorate/programs";
 import { type EnvelopeSigner, isSignedBy } from "@quorate/wire/internal";
 import { type Address, hashTypedData, keccak256, sha256, stringToBytes } from "viem";
 import * as z from "zod";
-import { addressSchema, hexSchema } from "../internal/schemas.ts";
+import { addressSchema, hexSchema } from "../common/schemas.ts";
 
 /** A third-party program, signed by its author. It's used like a ready program. */
 export type PublishedProgram = Program & {

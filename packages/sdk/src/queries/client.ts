@@ -8,7 +8,7 @@ import {
   type VerificationKeys,
 } from "@quorate/proofs/internal";
 import type { Hex } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
 import { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";
 import { isVerifierReplaced } from "./replaced-verifier.ts";
 import type { QueryClient, QueryNetwork } from "./types.ts";

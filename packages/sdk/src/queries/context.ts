@@ -2,7 +2,7 @@ import { type Clock, FatalError, type Logger, type MarketDomain, Mutex } from "@
 import type { KnownVerifiers, VerificationKeys } from "@quorate/proofs/internal";
 import type { DomainClient, DomainOffer } from "@quorate/wire/internal";
 import type { Hex } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
 import type { QueryRecord } from "./storage/record.ts";
 import type { QueryStore } from "./storage/store.ts";
 

@@ -1,7 +1,7 @@
 // `connect` imports these types, so they can't depend on the GPL packages.
 import type { Clock, Logger } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import type { MarketClient } from "../client/market-client.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
 import type { QueryStore } from "./storage/store.ts";
 
 /** The settings of a network that queries depend on. */

@@ -22,10 +22,10 @@ import {
   toHex,
 } from "viem";
 import { toAccount } from "viem/accounts";
-import { encodeWithdraw } from "../actions/withdraw.ts";
-import type { MarketClient } from "../client/market-client.ts";
-import type { JournaledSender, SendProgress, SentTransaction } from "../internal/sending/send-journal.ts";
-import type { EncodedCall } from "../internal/sending/types.ts";
+import { encodeWithdraw } from "../chain/actions/withdraw.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import type { JournaledSender, SendProgress, SentTransaction } from "../chain/sending/send-journal.ts";
+import type { EncodedCall } from "../chain/sending/types.ts";
 
 export const PAYER: Address = testAddress(0xa11ce);
 export const TOKEN: Address = testAddress(0x70ce);

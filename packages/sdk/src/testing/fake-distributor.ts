@@ -2,7 +2,7 @@ import { ZERO_ADDRESS, ZERO_HASH } from "@quorate/core/internal";
 import type { Reward } from "@quorate/programs";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { type Address, decodeFunctionData, type Hex } from "viem";
-import { distributorAbi } from "../rewards/distributor.ts";
+import { distributorAbi } from "../links/rewards/distributor.ts";
 import { FakeChain, TOKEN } from "./fake-chain.ts";
 
 export const DISTRIBUTOR: Address = testAddress(0xd1);

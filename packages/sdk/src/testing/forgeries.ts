@@ -7,7 +7,7 @@ import {
   utf8,
 } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import type { Certificate, ShownPackage } from "../certificates/certificate.ts";
+import type { Certificate, ShownPackage } from "../verify/parse/certificate.ts";
 
 /** A certificate that makes a false claim. */
 export type Forgery = {

@@ -2,8 +2,8 @@ import { type Manifest, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
-import { identifyProgram } from "../certificates/identify-program.ts";
-import type { IdentifiedJob } from "../rules/coverage.ts";
+import { identifyProgram } from "../programs/identify/identify-program.ts";
+import type { IdentifiedJob } from "../programs/rules/coverage.ts";
 
 /** A job as a check has identified it, with a ready program by name or else a script's source in `main.js`. */
 export function buildJob(

@@ -17,10 +17,10 @@ import {
   zeroAddress,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { MarketClient } from "../client/market-client.ts";
-import { getDocumentId, toDocument, type VotedRoster } from "../directory/contract.ts";
-import type { Deployment, Directory } from "../directory/directory.ts";
-import type { Listing } from "../directory/listing.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import { getDocumentId, toDocument, type VotedRoster } from "../market/directory/contract.ts";
+import type { Deployment, Directory } from "../market/directory/directory.ts";
+import type { Listing } from "../market/directory/listing.ts";
 
 export const SERVER = "https://first.example";
 export const OTHER_SERVER = "https://second.example";

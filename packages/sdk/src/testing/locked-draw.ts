@@ -9,8 +9,8 @@ import {
   type SeedSource,
 } from "@quorate/programs/internal";
 import { type Hex, type PublicClient, sha256, stringToHex } from "viem";
-import { getRoundTime, quicknet } from "../draws/beacons.ts";
-import { getDrawDigest } from "../draws/registry.ts";
+import { getRoundTime, quicknet } from "../chain/draws/beacons.ts";
+import { getDrawDigest } from "../chain/draws/registry.ts";
 
 export const DRAW = findProgram("draw") as Program;
 export const LOCKED: FixedDraw = {

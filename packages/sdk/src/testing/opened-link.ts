@@ -2,11 +2,11 @@
 import type { Package } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
 import { testHash } from "@quorate/testkit";
-import { type CertificateShows, parseCertificate } from "../certificates/certificate.ts";
-import type { LinkAnnouncement } from "../links/announcement.ts";
-import type { LinkResult, OpenedLink } from "../links/read-link.ts";
-import { type MockJobMarket, mockJobMarket } from "../mock/index.ts";
+import { type MockJobMarket, mockJobMarket } from "../client/mock/index.ts";
 import { makePackage } from "../programs/make-package.ts";
+import type { LinkAnnouncement } from "../verify/parse/announcement.ts";
+import { type CertificateShows, parseCertificate } from "../verify/parse/certificate.ts";
+import type { LinkResult, OpenedLink } from "../verify/read/read-link.ts";
 
 export const market: MockJobMarket = mockJobMarket();
 export const COUNT = findProgram("stv@1.2") as Program;

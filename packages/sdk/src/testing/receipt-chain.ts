@@ -12,12 +12,12 @@ import {
   RpcRequestError,
   toEventSelector,
 } from "viem";
-import { type Certificate, parseCertificate } from "../certificates/certificate.ts";
-import type { MarketClient } from "../client/market-client.ts";
-import type { CertificateEvidence } from "../evidence/evidence.ts";
-import { encodeReceipt, type ReceiptLog, type RpcReceipt } from "../evidence/receipt.ts";
-import { buildReceiptTrie } from "../evidence/trie.ts";
-import { type MockJobMarket, mockJobMarket } from "../mock/index.ts";
+import type { MarketClient } from "../chain/clients/market-client.ts";
+import type { CertificateEvidence } from "../chain/evidence/evidence.ts";
+import { encodeReceipt, type ReceiptLog, type RpcReceipt } from "../chain/evidence/receipt.ts";
+import { buildReceiptTrie } from "../chain/evidence/trie.ts";
+import { type MockJobMarket, mockJobMarket } from "../client/mock/index.ts";
+import { type Certificate, parseCertificate } from "../verify/parse/certificate.ts";
 
 /** Replaces an endpoint's answers, by method. Each gets the honest answer and the call's parameters. */
 export type Answers = Readonly<Record<string, (honest: never, params: readonly unknown[]) => unknown>>;

@@ -1,6 +1,6 @@
 import { drawRegistryAbi } from "@quorate/abi";
 import { type Address, decodeFunctionData, type Hex, zeroHash } from "viem";
-import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
+import { CREATE2_PROXY } from "../chain/sending/deploy-singleton.ts";
 import { FakeChain, hangUp, PAYER } from "./fake-chain.ts";
 
 /** What `commit` was called with, and where. */

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
 import type { Browser, Page } from "playwright-core";
-import type { CheckCertificateOptions } from "../certificates/check-certificate.ts";
+import type { CheckCertificateOptions } from "../verify/check-certificate.ts";
 
 /** As in the shipped script. The `external` option would also leave out the package's subpaths. */
 const withoutSandbox: Plugin = {
@@ -13,7 +13,7 @@ let script: Promise<string> | undefined;
 
 async function bundleScript(): Promise<string> {
   const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(import.meta.resolve("../page/script.ts"))],
+    entryPoints: [fileURLToPath(import.meta.resolve("../verify/element/script.ts"))],
     bundle: true,
     write: false,
     platform: "browser",

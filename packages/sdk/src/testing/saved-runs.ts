@@ -1,6 +1,5 @@
 // A run store beside a requester with two unpaid requests, for the lookup of saved runs.
 import type { Package } from "@quorate/core";
-import { memoryRunStore } from "../internal/storage/run-store.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
 import { saveState } from "../jobs/engine/saved-state.ts";
 import type { RunState } from "../jobs/engine/state.ts";
@@ -10,7 +9,8 @@ import { adoptJob } from "../jobs/job-session.ts";
 import type { PackagedDraft } from "../jobs/prepare/types.ts";
 import { getRequestOptions } from "../jobs/second-panel.ts";
 import { ID_PREFIX, indexCall } from "../jobs/storage/run-index.ts";
-import { parseTrustPolicy } from "../trust/policy.ts";
+import { parseTrustPolicy } from "../market/trust/policy.ts";
+import { memoryRunStore } from "../store/run-store.ts";
 import { scriptPackage } from "./script-package.ts";
 import { JOB, setUpUnpaidJobs, type UnpaidJob, type UnpaidJobs } from "./unpaid-jobs.ts";
 

@@ -3,13 +3,13 @@ import { buildManifest, buildOffer, buildRequest, buildSignedOffer, testDomain, 
 import { type Envelope, sealOffer } from "@quorate/wire/internal";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import type { RequesterContext } from "../jobs/steps/context.ts";
+import { createRequesterContext } from "../jobs/steps/create-requester.ts";
+import { memoryKeyStore } from "../jobs/steps/storage/key-store.ts";
+import type { JobRecord, StoredSelection } from "../jobs/steps/storage/record.ts";
+import { parseTrustPolicy } from "../market/trust/policy.ts";
+import type { ChosenOffer, Selection } from "../market/trust/select-offers.ts";
 import { makePackage } from "../programs/make-package.ts";
-import type { RequesterContext } from "../requester/context.ts";
-import { createRequesterContext } from "../requester/create-requester.ts";
-import { memoryKeyStore } from "../requester/storage/key-store.ts";
-import type { JobRecord, StoredSelection } from "../requester/storage/record.ts";
-import { parseTrustPolicy } from "../trust/policy.ts";
-import type { ChosenOffer, Selection } from "../trust/select-offers.ts";
 import { FakeChain } from "./fake-chain.ts";
 import { memoryRelays } from "./memory-relays.ts";
 

@@ -1,11 +1,6 @@
 import { FatalError, readDataNote } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
-import { resolveVia } from "../../requester/payment/resolve-via.ts";
-import { getMaxEscrow } from "../../requester/request/build-request.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
-import { isPublicJob } from "../../requester/storage/derive-job-keys.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
-import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
+import { DEFAULT_TASKS_PER_JOB } from "../../programs/tasks/trial.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
 import { budgetTooLow } from "../engine/checks.ts";
@@ -29,6 +24,11 @@ import type { BatchDraft } from "../prepare/types.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
 import { getRuntime } from "../runtime.ts";
+import { resolveVia } from "../steps/payment/resolve-via.ts";
+import { getMaxEscrow } from "../steps/request/build-request.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
+import { isPublicJob } from "../steps/storage/derive-job-keys.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
 type Identity = Pick<RunState, "key" | "fingerprint" | "callHash" | "loader" | "interpreter"> &

@@ -1,8 +1,8 @@
 import { getChainTimeouts } from "@quorate/chain/internal";
-import { toBatchError } from "../../requester/offers/choose-panel.ts";
 import type { JobClient } from "../client.ts";
 import type { EngineEvent, Session } from "../engine/session.ts";
 import { getCurrent, type RunState } from "../engine/state.ts";
+import { toBatchError } from "../steps/offers/choose-panel.ts";
 import type { BatchEvent, BatchOptions, BatchProblem } from "./types.ts";
 
 /** After so long without a result, on top of the chain's own time, people wonder whether it hangs. */

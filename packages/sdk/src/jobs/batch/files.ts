@@ -1,6 +1,6 @@
 import { equalBytes } from "@noble/curves/utils.js";
 import { FatalError } from "@quorate/core";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
 import type { BatchParameters } from "./types.ts";
 
 /**

@@ -3,13 +3,13 @@
 // job's package would repeat what the update has corrected, and send files that are now kept back.
 import { isQuorateError, type Package, readDataNote, withDataNote } from "@quorate/core/internal";
 import { hexToBytes } from "viem";
-import { toPackage } from "../../internal/encode-files.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
-import { getJobPackage, getJobTasks } from "../../tasks/job-tasks.ts";
+import { toPackage } from "../../common/encode-files.ts";
+import { getJobPackage, getJobTasks } from "../../programs/tasks/job-tasks.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
 import type { RunState, TaskSplit } from "../engine/state.ts";
 import { getRuntime } from "../runtime.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import type { BatchParameters } from "./types.ts";
 
 type Work = Pick<BatchParameters, "package" | "tasks">;

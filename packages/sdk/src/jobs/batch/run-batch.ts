@@ -1,8 +1,8 @@
 import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core/internal";
-import { pickOptions } from "../../internal/check-arguments.ts";
-import { toPackage } from "../../internal/encode-files.ts";
-import { withPlainJson } from "../../internal/with-plain-json.ts";
-import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
+import { pickOptions } from "../../common/check-arguments.ts";
+import { toPackage } from "../../common/encode-files.ts";
+import { withPlainJson } from "../../common/with-plain-json.ts";
+import { DEFAULT_TASKS_PER_JOB } from "../../programs/tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
 import { drive } from "../engine/drive.ts";

@@ -1,6 +1,6 @@
 import type { TaskResult } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
 import type { AttemptOutcome, RunOptions, RunParameters } from "../types.ts";
 
 /** What to run for many inputs, and on which terms. `options` are for each job, and `maxTotal` is for all of them. */

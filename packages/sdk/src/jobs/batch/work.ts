@@ -1,7 +1,7 @@
 import { type Package, type TaskResult, utf8 } from "@quorate/core/internal";
 import { type Hex, hexToBytes, sha256 } from "viem";
-import { findPoisonTasks } from "../../tasks/find-poison-tasks.ts";
-import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../tasks/job-tasks.ts";
+import { findPoisonTasks } from "../../programs/tasks/find-poison-tasks.ts";
+import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../programs/tasks/job-tasks.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import type { Work } from "../engine/session.ts";
 import type { TaskSplit } from "../engine/state.ts";

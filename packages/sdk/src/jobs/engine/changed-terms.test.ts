@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildRequest, testAddress } from "@quorate/testkit";
-import { completeJobOptions } from "../../requester/request/build-request.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
+import { completeJobOptions } from "../steps/request/build-request.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import { findChangedTerm } from "./changed-terms.ts";
 
 const paid = { token: testAddress(3), priceCeiling: 100n, seats: 5, quorum: 4 };

@@ -1,9 +1,9 @@
-import { type JobOptions, resolveJobOptions } from "../../requester/request/job-options.ts";
-import { isPublicJob } from "../../requester/storage/derive-job-keys.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
 import { getRequestOptions } from "../second-panel.ts";
+import { type JobOptions, resolveJobOptions } from "../steps/request/job-options.ts";
+import { isPublicJob } from "../steps/storage/derive-job-keys.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import type { RunParameters } from "../types.ts";
 
 /**

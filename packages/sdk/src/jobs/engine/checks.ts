@@ -1,10 +1,10 @@
 // What is checked before a payment.
 import { FatalError, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
-import { getFunds } from "../../actions/get-funds.ts";
-import { requireAccount } from "../../internal/sending/send-call.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
+import { getFunds } from "../../chain/actions/get-funds.ts";
+import { requireAccount } from "../../chain/sending/send-call.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
 import type { RunOptions } from "../types.ts";
 import type { Session } from "./session.ts";
 import { getCost, type RunCost } from "./state.ts";

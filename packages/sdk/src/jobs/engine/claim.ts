@@ -1,13 +1,13 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
-import type { Unlock } from "../../internal/storage/run-store.ts";
-import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
+import type { Unlock } from "../../store/run-store.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { isUnhashed } from "../find/call-hash.ts";
 import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "../find/find-job.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
 import { adviseSavedId } from "../find/unhashed-runs.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
+import { readPaymentStatus } from "../steps/payment/unpaid.ts";
 import { isResumable } from "../storage/open-runs.ts";
 import { getRunKey } from "./identity.ts";
 import { loadState } from "./saved-state.ts";

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import type { Engine } from "@quorate/core/internal";
 import { engines } from "@quorate/sandbox/internal";
 import { buildManifest, testAddress } from "@quorate/testkit";
-import type { ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { JobClient } from "../client.ts";
+import type { ResolvedJobOptions } from "../steps/request/job-options.ts";
 import { identifyJob, type JobIdentity } from "./identity.ts";
 
 const client = { client: { chainId: 1, market: testAddress(1) }, contract: { address: testAddress(2) } } as JobClient;

@@ -3,12 +3,12 @@
 
 import { type Engine, encodePackage, isSpacedFileName, type Package, utf8, withDataNote } from "@quorate/core/internal";
 import { sha256 } from "viem";
-import { encodeFiles } from "../../internal/encode-files.ts";
-import { requireAccount } from "../../internal/sending/send-call.ts";
-import { completeJobOptions } from "../../requester/request/build-request.ts";
-import type { JobOptions, ResolvedJobOptions } from "../../requester/request/job-options.ts";
+import { requireAccount } from "../../chain/sending/send-call.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { JobClient } from "../client.ts";
+import { completeJobOptions } from "../steps/request/build-request.ts";
+import type { JobOptions, ResolvedJobOptions } from "../steps/request/job-options.ts";
 import { ID_PREFIX, RUN_PREFIX } from "../storage/run-index.ts";
 import type { RunParameters } from "../types.ts";
 import type { RunState } from "./state.ts";

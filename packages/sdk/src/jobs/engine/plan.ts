@@ -1,8 +1,8 @@
 import type { Address } from "viem";
-import { hasAddress } from "../../requester/offers/gather-offers.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { needsSecondPanel, planSecondPanel } from "../second-panel.ts";
+import { hasAddress } from "../steps/offers/gather-offers.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
 import type { AttemptOutcome } from "../types.ts";
 import { findNextCheck, isSampleDrawn } from "./sample.ts";
 import {

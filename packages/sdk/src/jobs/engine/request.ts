@@ -1,11 +1,11 @@
 import type { Hex } from "viem";
-import { type PaymentStatus, readPaymentStatus } from "../../requester/payment/unpaid.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
-import type { RequestedJob } from "../../requester/request/request-job.ts";
-import { updateRecord } from "../../requester/storage/update-record.ts";
 import { saveLocalVote } from "../local-run.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import type { ClientRuntime } from "../runtime.ts";
+import { type PaymentStatus, readPaymentStatus } from "../steps/payment/unpaid.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
+import type { RequestedJob } from "../steps/request/request-job.ts";
+import { updateRecord } from "../steps/storage/update-record.ts";
 import { indexJob } from "../storage/run-index.ts";
 import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, type RunState } from "./state.ts";

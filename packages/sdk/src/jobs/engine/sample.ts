@@ -1,5 +1,5 @@
 import type { Address } from "viem";
-import { hasAddress } from "../../requester/offers/gather-offers.ts";
+import { hasAddress } from "../steps/offers/gather-offers.ts";
 import { type Attempt, getCurrent, getDishonest, isSuspect, type RunState } from "./state.ts";
 
 /** The share of a batch's jobs that run again on the requester's machine, unless it's set. */

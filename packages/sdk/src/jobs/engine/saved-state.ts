@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
-import { addressSchema, hexSchema } from "../../internal/schemas.ts";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import { addressSchema, hexSchema } from "../../common/schemas.ts";
+import type { RunStore } from "../../store/run-store.ts";
 import { markClosed } from "../storage/run-index.ts";
 import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";

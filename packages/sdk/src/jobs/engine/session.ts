@@ -1,11 +1,11 @@
 import { Mutex, type Request } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { PreparedPackage } from "../../programs/make-package.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
 import type { CheckedResult } from "../get-job-result.ts";
 import { type ClientRuntime, getRuntime } from "../runtime.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import type { RunEvent, RunOptions } from "../types.ts";
 import type { LocalState } from "../verify-job.ts";
 import type { Step, Survey } from "./plan.ts";

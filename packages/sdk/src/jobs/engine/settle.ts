@@ -1,10 +1,10 @@
 import { isQuorateError, Outcome, Verdict } from "@quorate/core/internal";
 import type { Address } from "viem";
-import { isPaymentLost } from "../../requester/payment/lost-payment.ts";
-import type { JobView } from "../../requester/tracking/job-view.ts";
-import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { type CheckedResult, getJobResult, waitForSettlement } from "../get-job-result.ts";
 import { recordJobEnd } from "../pricing/daily-ledger.ts";
+import { isPaymentLost } from "../steps/payment/lost-payment.ts";
+import type { JobView } from "../steps/tracking/job-view.ts";
+import { requireRecord } from "../steps/tracking/recover-job.ts";
 import type { RunEvent } from "../types.ts";
 import { type LocalState, verifyJob } from "../verify-job.ts";
 import { resultDisputed } from "./give-up.ts";

@@ -1,7 +1,7 @@
 import type { RunLimits } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import { hasAddress, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
-import type { PublishVia } from "../../requester/request/publish.ts";
+import { hasAddress, uniqueAddresses } from "../steps/offers/gather-offers.ts";
+import type { PublishVia } from "../steps/request/publish.ts";
 import type { AttemptOutcome, RunAttempt, RunSnapshot } from "../types.ts";
 
 /** How a job ended. */

@@ -1,5 +1,5 @@
 // Saved runs hold these hashes. Never change the hash of a call that was valid before, unless `LOADER_VERSION` rises.
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
 import type { JobClient } from "../client.ts";
 import { isFreeTerm } from "../engine/changed-terms.ts";
 import { hashFiles, hashForAccount, hashJson } from "../engine/identity.ts";

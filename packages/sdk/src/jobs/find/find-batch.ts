@@ -1,4 +1,4 @@
-import { toPackage } from "../../internal/encode-files.ts";
+import { toPackage } from "../../common/encode-files.ts";
 import type { JobClient } from "../client.ts";
 import { getBatchKey, identifyBatch, isSavedId, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";

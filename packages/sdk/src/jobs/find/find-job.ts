@@ -1,5 +1,4 @@
 import type { Package } from "@quorate/core";
-import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
 import { getRunKey, hasIdentity, identifyJob, isSavedId, type JobIdentity, toAlias } from "../engine/identity.ts";
@@ -10,6 +9,7 @@ import { isPython } from "../interpreter.ts";
 import { withGivenPrice } from "../prepare/price.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
 import { listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
 import { isUnhashed } from "./call-hash.ts";

@@ -1,7 +1,7 @@
 import { equalBytes, ownFiles, type Package } from "@quorate/core/internal";
 import { readProject } from "@quorate/sandbox/internal/project";
-import { isDataFile } from "../../certificates/data-files.ts";
-import { identifyProgram } from "../../certificates/identify-program.ts";
+import { isDataFile } from "../../programs/identify/data-files.ts";
+import { identifyProgram } from "../../programs/identify/identify-program.ts";
 
 /**
  * Whether a paid package has the arguments and all the data of one that another loader made. Code can't be compared,

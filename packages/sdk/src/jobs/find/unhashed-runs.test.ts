@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
-import { toPackage } from "../../internal/encode-files.ts";
+import { toPackage } from "../../common/encode-files.ts";
 import { CALL_HASH, DRAFT, OTHER_PACKAGE, setUpRuns } from "../../testing/saved-runs.ts";
 import { scriptPackage } from "../../testing/script-package.ts";
 import { JOB, OTHER_JOB, Phase } from "../../testing/unpaid-jobs.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { zeroHash } from "viem";
-import { PLACEHOLDERS } from "../../draws/seed-placeholders.ts";
+import { PLACEHOLDERS } from "../../programs/seed-placeholders.ts";
 import { examplePackage } from "../../testing/example-package.ts";
 import { BY_BLOCK, DRAW, getDrawArguments } from "../../testing/locked-draw.ts";
 import { DRAFT, setUpRuns } from "../../testing/saved-runs.ts";

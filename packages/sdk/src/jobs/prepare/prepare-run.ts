@@ -2,16 +2,16 @@
 
 import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate/core/internal";
 import { keccak256 } from "viem";
-import { checkSeed } from "../../draws/check-seed.ts";
-import { MAX_LABEL } from "../../internal/schemas.ts";
-import { requireAccount } from "../../internal/sending/send-call.ts";
-import { completeJobOptions } from "../../requester/request/build-request.ts";
-import { getWindowLimits } from "../../requester/request/request-job.ts";
+import { requireAccount } from "../../chain/sending/send-call.ts";
+import { MAX_LABEL } from "../../common/schemas.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
+import { checkSeed } from "../draws/check-seed.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
 import { compareWithTrusted, listTrusted, requireTakers } from "../pricing/takers.ts";
+import { completeJobOptions } from "../steps/request/build-request.ts";
+import { getWindowLimits } from "../steps/request/request-job.ts";
 import type { RunOptions } from "../types.ts";
 import { priceRun, withGivenPrice } from "./price.ts";
 import type { BatchDraft, JobDraft, RunPlan, SizedWork } from "./types.ts";

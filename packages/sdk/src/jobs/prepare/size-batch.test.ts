@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Package, utf8 } from "@quorate/core/internal";
 import { newestEngine } from "@quorate/sandbox/internal";
-import { warnAboutTrial } from "../../connect/batch.ts";
+import { warnAboutTrial } from "../../client/batch.ts";
 import { EMPTY_RESULT } from "../require-output.ts";
 import { sizeBatch } from "./size-batch.ts";
 

@@ -1,6 +1,6 @@
 import { FatalError, type Package, type RunLimits, readTaskResults } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
 import {
   buildTrialPackage,
   DEFAULT_TASKS_PER_JOB,
@@ -9,7 +9,7 @@ import {
   readTrialResults,
   sampleTasks,
   type TriedTask,
-} from "../../tasks/trial.ts";
+} from "../../programs/tasks/trial.ts";
 import { checkPreview } from "../check-preview.ts";
 import type { JobClient } from "../client.ts";
 import { type FitLimitsOptions, fitLimits } from "../fit-limits.ts";

@@ -1,14 +1,14 @@
 import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import type { DrawSeedParameters } from "../../draws/draw-seed.ts";
-import type { PlannedJob, TermsComparison } from "../../requester/request/compare-terms.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
-import type { TriedTask } from "../../tasks/trial.ts";
+import type { TriedTask } from "../../programs/tasks/trial.ts";
 import type { BatchParameters } from "../batch/types.ts";
+import type { DrawSeedParameters } from "../draws/draw-seed.ts";
 import type { BegunCall, RunState } from "../engine/state.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
+import type { PlannedJob, TermsComparison } from "../steps/request/compare-terms.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
 import type { RunParameters } from "../types.ts";
 import type { SpellOption } from "../wrong-results/types.ts";
 

@@ -1,7 +1,7 @@
 import { getTiming } from "@quorate/chain/internal";
 import type { WindowLimits } from "@quorate/core/internal";
-import type { KnownProvider } from "../../requester/offers/list-providers.ts";
-import { getDefaultWindows } from "../../requester/request/job-options.ts";
+import type { KnownProvider } from "../steps/offers/list-providers.ts";
+import { getDefaultWindows } from "../steps/request/job-options.ts";
 
 /** A provider's reboot, until its agent has caught up. */
 const RESTART_S = 150;

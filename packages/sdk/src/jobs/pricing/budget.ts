@@ -1,6 +1,6 @@
 import { getMinQuorum } from "@quorate/core/internal";
-import { completeJobOptions, getMaxEscrow } from "../../requester/request/build-request.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
+import { completeJobOptions, getMaxEscrow } from "../steps/request/build-request.ts";
+import type { JobOptions } from "../steps/request/job-options.ts";
 
 /** Seats, spares and shadows that the contract takes for one job. */
 const MAX_PANEL = 16;

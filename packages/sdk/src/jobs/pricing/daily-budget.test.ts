@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { systemClock } from "@quorate/core/internal";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
-import { memoryRunStore } from "../../internal/storage/run-store.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
+import { memoryRunStore } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
 import { tryPaymentLock } from "../runtime.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import { reserveDailyBudget } from "./daily-budget.ts";
 import { recordJobEnd } from "./daily-ledger.ts";
 

@@ -2,13 +2,13 @@
 // nothing signed can still pay, needn't count, however its call ended.
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Hex, isHash } from "viem";
-import { readEscrowStatus } from "../../requester/payment/escrow-status.ts";
-import { storedEscrow } from "../../requester/payment/open-selected-job.ts";
-import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { describeUnpaid, formatAmount } from "../engine/checks.ts";
 import type { RunCost } from "../engine/state.ts";
 import { tryPaymentLock } from "../runtime.ts";
+import { readEscrowStatus } from "../steps/payment/escrow-status.ts";
+import { storedEscrow } from "../steps/payment/open-selected-job.ts";
+import { requireRecord } from "../steps/tracking/recover-job.ts";
 import type { RunOptions } from "../types.ts";
 import { DAY_MS, type Entry, type Ledger, markSettled, sumEntries, updateLedger } from "./daily-ledger.ts";
 

@@ -2,7 +2,7 @@
 import { FatalError, systemClock, waitForLock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import type { RunStore } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
 
 export const DAY_MS = 86_400_000;

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { RetryableError } from "@quorate/core";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
-import { resolveJobOptions } from "../../requester/request/job-options.ts";
-import { parseTrustPolicy } from "../../trust/policy.ts";
+import { parseTrustPolicy } from "../../market/trust/policy.ts";
+import { resolveJobOptions } from "../steps/request/job-options.ts";
 import { type EstimateParameters, estimateJob } from "./estimate.ts";
 import { estimateCost, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 

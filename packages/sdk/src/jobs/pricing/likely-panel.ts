@@ -1,6 +1,6 @@
 import { type Address, getMinQuorum, type PanelRule, Role } from "@quorate/core/internal";
-import { JOB_DEFAULTS, type JobOptions } from "../../requester/request/job-options.ts";
-import { searchPanel } from "../../trust/search-panel.ts";
+import { searchPanel } from "../../market/trust/search-panel.ts";
+import { JOB_DEFAULTS, type JobOptions } from "../steps/request/job-options.ts";
 
 /**
  * Moves the providers that would be selected to the front. The cheapest may decline each other, and a maximum price

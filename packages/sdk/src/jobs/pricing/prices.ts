@@ -5,7 +5,7 @@ import {
   type JobOptions,
   type ResolvedJobOptions,
   resolveJobOptions,
-} from "../../requester/request/job-options.ts";
+} from "../steps/request/job-options.ts";
 import type { RunParameters } from "../types.ts";
 import { getMaxJobCost, getMaxRunCost } from "./budget.ts";
 

@@ -1,8 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf } from "@quorate/core/internal";
 import { decodeEventLog, getAbiItem, type Hex, toEventSelector } from "viem";
-import type { MarketClient } from "../../client/market-client.ts";
-import { findLogs, type SearchOptions } from "../../internal/reading/find-log.ts";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
+import { findLogs, type SearchOptions } from "../../chain/reading/find-log.ts";
 
 /**
  * Reads what settled jobs have cost, in base units and without gas. Other jobs are left out.

@@ -1,6 +1,6 @@
 import { type Address, MAX_CALLOUT_BPS, priceJobGas, type TokenTerms } from "@quorate/core/internal";
-import type { KnownProvider } from "../../requester/offers/list-providers.ts";
-import { type JobOptions, resolveJobOptions } from "../../requester/request/job-options.ts";
+import type { KnownProvider } from "../steps/offers/list-providers.ts";
+import { type JobOptions, resolveJobOptions } from "../steps/request/job-options.ts";
 
 /**
  * Suggests a settlement fee in base units: what settling costs the providers now, plus a quarter. It's between 5% and

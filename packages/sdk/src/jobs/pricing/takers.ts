@@ -1,18 +1,18 @@
 import { readGasPrice } from "@quorate/chain/internal";
 import { encryptedBytes, FatalError, Pulse, RetryableError, requirementsOf } from "@quorate/core/internal";
-import { encodeFiles } from "../../internal/encode-files.ts";
-import { shareRead } from "../../internal/reading/share-read.ts";
-import { getFeeLimit } from "../../internal/sending/fee-limit.ts";
-import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
+import { shareRead } from "../../chain/reading/share-read.ts";
+import { getFeeLimit } from "../../chain/sending/fee-limit.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
+import type { JobClient } from "../client.ts";
+import { formatAmount } from "../engine/checks.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "../steps/offers/list-providers.ts";
 import {
   compareTerms,
   describeChange,
   type PlannedJob,
   type TermsChange,
   type TermsComparison,
-} from "../../requester/request/compare-terms.ts";
-import type { JobClient } from "../client.ts";
-import { formatAmount } from "../engine/checks.ts";
+} from "../steps/request/compare-terms.ts";
 import type { RunOptions, RunParameters } from "../types.ts";
 
 /** How long calls share providers' terms. */

@@ -1,11 +1,9 @@
 import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import type { Certificate, CertificateShows } from "../../certificates/certificate.ts";
-import { type CheckedCertificate, checkCertificate } from "../../certificates/check-certificate.ts";
-import { getMarketDomain } from "../../client/market-client.ts";
-import { checkArguments, type OptionNames, pickOptions } from "../../internal/check-arguments.ts";
-import { uniqueAddresses } from "../../requester/offers/gather-offers.ts";
-import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
+import { getMarketDomain } from "../../chain/clients/market-client.ts";
+import { checkArguments, type OptionNames, pickOptions } from "../../common/check-arguments.ts";
+import { type CheckedCertificate, checkCertificate } from "../../verify/check-certificate.ts";
+import type { Certificate, CertificateShows } from "../../verify/parse/certificate.ts";
 import type { JobClient } from "../client.ts";
 import { formatAmount } from "../engine/checks.ts";
 import { requireLock } from "../engine/claim.ts";
@@ -17,6 +15,8 @@ import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.
 import type { JobDraft, PrepareHooks } from "../prepare/types.ts";
 import { resumeRun, startDraft } from "../run-job.ts";
 import { getRuntime } from "../runtime.ts";
+import { uniqueAddresses } from "../steps/offers/gather-offers.ts";
+import { readPaymentStatus } from "../steps/payment/unpaid.ts";
 import { findRun, findRuns, getRunCost } from "../storage/run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
 import { toDraft } from "../to-draft.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildRequest, testHash } from "@quorate/testkit";
-import { memoryRunStore } from "../../internal/storage/run-store.ts";
-import type { JobRecord } from "../../requester/storage/record.ts";
+import { memoryRunStore } from "../../store/run-store.ts";
 import { saveState } from "../engine/saved-state.ts";
 import { adoptJob } from "../job-session.ts";
+import type { JobRecord } from "../steps/storage/record.ts";
 import { readOpenRuns } from "./open-runs.ts";
 import { indexJob, listUnclosedKeys } from "./run-index.ts";
 import { findRun, findRuns } from "./run-record.ts";

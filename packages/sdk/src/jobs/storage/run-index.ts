@@ -1,7 +1,7 @@
 // Small records beside the runs, so that a lookup needn't read them all. Each only points to a run, which decides.
 import type { Hex } from "viem";
 import * as z from "zod";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import type { RunStore } from "../../store/run-store.ts";
 import type { RunState } from "../engine/state.ts";
 
 /** Every run's key starts with it. Batches and series have other prefixes. */

@@ -1,5 +1,5 @@
 import type { Hex } from "viem";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import type { RunStore } from "../../store/run-store.ts";
 import { parseState, toRun } from "../engine/saved-state.ts";
 import type { Run } from "../types.ts";
 import { findKeyOfJob, indexJob, RUN_PREFIX } from "./run-index.ts";

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
 import * as z from "zod";
-import { hexSchema } from "../../internal/schemas.ts";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import { hexSchema } from "../../common/schemas.ts";
+import type { RunStore } from "../../store/run-store.ts";
 import type { PeriodLength } from "../series/periods.ts";
 
 /** The state of one period. */

@@ -1,8 +1,8 @@
 // What stays of an erased run. It takes the run's key, so that no release pays for that idempotency key again.
 import type { Hex } from "viem";
 import * as z from "zod";
-import { hexSchema } from "../../internal/schemas.ts";
-import type { RunStore } from "../../internal/storage/run-store.ts";
+import { hexSchema } from "../../common/schemas.ts";
+import type { RunStore } from "../../store/run-store.ts";
 
 /** `jobs` are those whose keys have yet to be deleted. */
 export type Tombstone = { readonly jobs: readonly Hex[] };

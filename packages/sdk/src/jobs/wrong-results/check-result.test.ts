@@ -5,7 +5,7 @@ import { type RunResult, runPackage } from "@quorate/sandbox";
 import { loadProgram } from "../../load/load-program.ts";
 import { previewOwn } from "../../load/preview.ts";
 import type { ProgramSource } from "../../load/types.ts";
-import { buildTrialPackage } from "../../tasks/trial.ts";
+import { buildTrialPackage } from "../../programs/tasks/trial.ts";
 import { scriptPackage } from "../../testing/script-package.ts";
 import { checkResult } from "./check-result.ts";
 import type { Rerun } from "./types.ts";

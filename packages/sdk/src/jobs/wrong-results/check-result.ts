@@ -1,7 +1,7 @@
 // Providers agree on a wrong result as well as on a right one. So a preview looks for the ways in which the sandbox is
 // known to mislead a program. Where it can, it runs the program again without the cause, so that harmless uses go on.
 import { type Clock, FailureCause, FatalError, systemClock } from "@quorate/core/internal";
-import { spellSourceOption } from "../../internal/spell-option.ts";
+import { spellSourceOption } from "../../common/spell-option.ts";
 import { type FittedRun, getTopStep } from "../fit-limits.ts";
 import type { CheckedRun, Doubt } from "../project-check.ts";
 import { compareRuns } from "./compare-runs.ts";

@@ -2,7 +2,7 @@
 // result in silence.
 import { join, resolve } from "node:path";
 import { decodeName, type TraceEvent } from "@quorate/sandbox/internal/project";
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
 import type { OptionSpelling } from "../types.ts";
 import type { Findings, SeenRun } from "./check-run.ts";
 import type { CollectedProject } from "./collect-project.ts";

@@ -1,5 +1,5 @@
 import { decodeName } from "@quorate/sandbox/internal/project";
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
 import type { CollectedProject } from "./collect-project.ts";
 import { toRelative } from "./disk.ts";
 

@@ -2,8 +2,8 @@
 import { basename, dirname, join, resolve } from "node:path";
 import { isSafeFileName, MAX_FILES, type Package, utf8 } from "@quorate/core/internal";
 import { encodeName } from "@quorate/sandbox/internal/project";
-import { isDataFile } from "../../certificates/data-files.ts";
 import type { Doubt } from "../../jobs/project-check.ts";
+import { isDataFile } from "../../programs/identify/data-files.ts";
 import { isHidden, isSecretFile } from "../secrets.ts";
 import { spellData } from "../spell-data.ts";
 import type { OptionSpelling } from "../types.ts";

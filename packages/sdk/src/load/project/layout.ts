@@ -2,7 +2,7 @@
 import { dirname, join, resolve } from "node:path";
 import { FatalError, utf8 } from "@quorate/core/internal";
 import { toStdinName } from "@quorate/sandbox/internal/project";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
 import { JAVASCRIPT_ABI } from "../../orders/abi/javascript.ts";
 import { PYTHON_ABI } from "../../orders/abi/python.ts";
 import type { ProgramSource } from "../types.ts";

@@ -8,11 +8,11 @@ import { fromUtf8, type Package, readProgramResult, utf8 } from "@quorate/core/i
 import { runPackage } from "@quorate/sandbox";
 import { encodeName } from "@quorate/sandbox/internal/project";
 import { zipSync } from "fflate";
-import { identifyProgram } from "../../certificates/identify-program.ts";
 import { checkPreview } from "../../jobs/check-preview.ts";
 import { packageScript } from "../../jobs/package-script.ts";
 import { withAbiHelpers } from "../../orders/abi/with-abi-helpers.ts";
-import { hashRules } from "../../rules/hash-rules.ts";
+import { identifyProgram } from "../../programs/identify/identify-program.ts";
+import { hashRules } from "../../programs/rules/hash-rules.ts";
 import { enterProject } from "../../testing/project-folder.ts";
 import { hashContent, hashSource } from "../hash-source.ts";
 import { loadProgram } from "../load-program.ts";

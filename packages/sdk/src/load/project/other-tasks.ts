@@ -1,6 +1,6 @@
 import { basename, dirname, extname, join, resolve } from "node:path";
-import type { MapTask } from "../../tasks/package-tasks.ts";
-import { sampleTasks } from "../../tasks/trial.ts";
+import type { MapTask } from "../../programs/tasks/package-tasks.ts";
+import { sampleTasks } from "../../programs/tasks/trial.ts";
 import { CONFIG_FILE, JAVASCRIPT } from "./collected.ts";
 import { listTaskFiles } from "./describe-sent.ts";
 import { isInside } from "./disk.ts";

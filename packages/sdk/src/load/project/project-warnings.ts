@@ -1,6 +1,6 @@
 // What a project's text and files show before it runs. These only warn, so they can be refined.
 import { decodeName } from "@quorate/sandbox/internal/project";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
 import { needsSecretWarning } from "../secrets.ts";
 import type { LoadContext, ProgramSource } from "../types.ts";
 import type { CollectedProject } from "./collect-project.ts";

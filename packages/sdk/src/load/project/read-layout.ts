@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from "node:pat
 import { FatalError, isSafeFileName } from "@quorate/core/internal";
 import { isPattern, matching } from "@quorate/core/internal/node";
 import { toStdinName } from "@quorate/sandbox/internal/project";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { encodeFiles } from "../../common/encode-files.ts";
 import { parseNamedFile, requirePackageSize } from "../read-files.ts";
 import { isSecretFile, mayBeSecret, splitSecrets } from "../secrets.ts";
 import type { LoadContext, OptionSpelling, ProgramSource } from "../types.ts";

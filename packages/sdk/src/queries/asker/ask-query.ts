@@ -1,12 +1,12 @@
 import { FatalError, isQuorateError, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import { encodeAsk } from "../../actions/ask.ts";
-import { encodeExpire } from "../../actions/expire.ts";
-import type { Funding } from "../../actions/paying/pay-and-send.ts";
-import { readQuestion } from "../../actions/read-question.ts";
-import { getBlockHead } from "../../internal/reading/head.ts";
-import { resolvePending } from "../../internal/sending/resolve-pending.ts";
-import { type JournaledSender, withProgress } from "../../internal/sending/send-journal.ts";
+import { encodeAsk } from "../../chain/actions/ask.ts";
+import { encodeExpire } from "../../chain/actions/expire.ts";
+import type { Funding } from "../../chain/actions/paying/pay-and-send.ts";
+import { readQuestion } from "../../chain/actions/read-question.ts";
+import { getBlockHead } from "../../chain/reading/head.ts";
+import { resolvePending } from "../../chain/sending/resolve-pending.ts";
+import { type JournaledSender, withProgress } from "../../chain/sending/send-journal.ts";
 import { type AskerContext, refuseReplaced, requireQuery } from "../context.ts";
 import type { QueryPurpose, QueryRecord } from "../storage/record.ts";
 
@@ -85,7 +85,7 @@ export async function askQuery(
   await refuseReplaced(context, record.offer, options.signal);
 
   // Pages that only show a query don't load this.
-  const { payAndSend } = await import("../../actions/paying/pay-and-send.ts");
+  const { payAndSend } = await import("../../chain/actions/paying/pay-and-send.ts");
   options.signal?.throwIfAborted();
 
   const { token, price: needed } = quote;
@@ -140,7 +140,7 @@ export async function refundQuery(
   const finished = await resolvePending(sender, "expire");
   if (finished !== undefined) return { queryId, hash: finished.hash, amount };
 
-  const { sendJournaled } = await import("../../actions/paying/pay-and-send.ts");
+  const { sendJournaled } = await import("../../chain/actions/paying/pay-and-send.ts");
   const { hash } = await sendJournaled(sender, "expire", encodeExpire({ market: client.market, quote }));
   return { queryId, hash, amount };
 }

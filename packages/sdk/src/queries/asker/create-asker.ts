@@ -9,7 +9,7 @@ import {
 } from "@quorate/proofs/internal";
 import { createDomainClient, type DomainOffer, type SignedQuote } from "@quorate/wire/internal";
 import type { Hex } from "viem";
-import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
+import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
 import { type AskerContext, exclusively, requireQuery } from "../context.ts";
 import { makeShortLink, receiveConsent, type ShortLinkParameters } from "../short-link.ts";
 import type { QueryRecord } from "../storage/record.ts";

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import type { Quote } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { concatHex, numberToHex } from "viem";
-import { encodeAnswer, type ProofWords } from "../../actions/answer.ts";
-import { encodeAnswerBatch } from "../../actions/answer-batch.ts";
-import { encodeMulticall } from "../../internal/sending/encode-multicall.ts";
+import { encodeAnswer, type ProofWords } from "../../chain/actions/answer.ts";
+import { encodeAnswerBatch } from "../../chain/actions/answer-batch.ts";
+import { encodeMulticall } from "../../chain/sending/encode-multicall.ts";
 import { findProofs } from "./find-answer.ts";
 
 const market = testAddress(9);

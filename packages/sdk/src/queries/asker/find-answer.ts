@@ -17,12 +17,12 @@ import {
   TransactionNotFoundError,
   toEventSelector,
 } from "viem";
-import type { ProofWords } from "../../actions/answer.ts";
-import type { MarketClient } from "../../client/market-client.ts";
-import { awaitEvent } from "../../internal/reading/await-event.ts";
-import { type FoundLog, findLog } from "../../internal/reading/find-log.ts";
-import { getMinedTransaction } from "../../internal/reading/mined-transaction.ts";
-import { read } from "../../internal/reading/read.ts";
+import type { ProofWords } from "../../chain/actions/answer.ts";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
+import { awaitEvent } from "../../chain/reading/await-event.ts";
+import { type FoundLog, findLog } from "../../chain/reading/find-log.ts";
+import { getMinedTransaction } from "../../chain/reading/mined-transaction.ts";
+import { read } from "../../chain/reading/read.ts";
 import { type AskerContext, addToQuery } from "../context.ts";
 import type { FoundAnswer, QueryRecord } from "../storage/record.ts";
 import { requireQuote } from "./ask-query.ts";

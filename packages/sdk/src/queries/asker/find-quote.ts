@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { getAbiItem, type Hex, isAddressEqual, pad, toEventSelector } from "viem";
-import { decodeQueryMarketLog } from "../../actions/query-logs.ts";
-import { findLogs } from "../../internal/reading/find-log.ts";
+import { decodeQueryMarketLog } from "../../chain/actions/query-logs.ts";
+import { findLogs } from "../../chain/reading/find-log.ts";
 import { type AskerContext, addToQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";
 

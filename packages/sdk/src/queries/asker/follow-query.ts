@@ -1,10 +1,10 @@
 import { FatalError, pause, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core/internal";
 import { describeStatement, parseStatement } from "@quorate/proofs/internal";
 import type { Hex } from "viem";
-import { readQuestion } from "../../actions/read-question.ts";
-import { findConfirmedBlock } from "../../internal/reading/confirmed-block.ts";
-import { type BlockHead, getBlockHead } from "../../internal/reading/head.ts";
-import { markObserved, readAfterObserved } from "../../internal/reading/observed.ts";
+import { readQuestion } from "../../chain/actions/read-question.ts";
+import { findConfirmedBlock } from "../../chain/reading/confirmed-block.ts";
+import { type BlockHead, getBlockHead } from "../../chain/reading/head.ts";
+import { markObserved, readAfterObserved } from "../../chain/reading/observed.ts";
 import { type AskerContext, requireQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";
 import { awaitAskTransaction, notAsked, requireQuote } from "./ask-query.ts";

@@ -25,12 +25,12 @@ import {
 import { sealSpelling } from "@quorate/receipt-check/internal/questions";
 import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual, keccak256, numberToHex } from "viem";
-import { readDataset } from "../../actions/read-dataset.ts";
-import { readRoot } from "../../actions/read-root.ts";
-import { describeAmount } from "../../internal/describe-amount.ts";
-import { getBlockHead } from "../../internal/reading/head.ts";
-import { read } from "../../internal/reading/read.ts";
-import { requireAccount } from "../../internal/sending/send-call.ts";
+import { readDataset } from "../../chain/actions/read-dataset.ts";
+import { readRoot } from "../../chain/actions/read-root.ts";
+import { describeAmount } from "../../chain/describe-amount.ts";
+import { getBlockHead } from "../../chain/reading/head.ts";
+import { read } from "../../chain/reading/read.ts";
+import { requireAccount } from "../../chain/sending/send-call.ts";
 import { type AskerContext, refuseReplaced } from "../context.ts";
 import { type FetchedDataset, fetchDataset, findOffer } from "../fetch-dataset.ts";
 import type { QueryDraft, QueryRecord } from "../storage/record.ts";

@@ -1,8 +1,8 @@
 import { addresses } from "@quorate/abi";
 import { questionKeyDigest } from "@quorate/core/internal";
 import type { SignedQuestionKey } from "@quorate/wire/internal";
-import { verifySigner } from "../../actions/verify-signer.ts";
-import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
+import { verifySigner } from "../../chain/actions/verify-signer.ts";
+import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
 import type { FetchedDataset } from "../fetch-dataset.ts";
 
 /**

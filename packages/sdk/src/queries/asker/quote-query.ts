@@ -8,12 +8,12 @@ import {
 } from "@quorate/core/internal";
 import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire/internal";
 import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
-import { readDataset } from "../../actions/read-dataset.ts";
-import { type ReadRootReturnType, readRoot } from "../../actions/read-root.ts";
-import { verifySigner } from "../../actions/verify-signer.ts";
-import type { SigningWallet } from "../../client/market-client.ts";
-import { getBlockHead } from "../../internal/reading/head.ts";
-import { requireAccount } from "../../internal/sending/send-call.ts";
+import { readDataset } from "../../chain/actions/read-dataset.ts";
+import { type ReadRootReturnType, readRoot } from "../../chain/actions/read-root.ts";
+import { verifySigner } from "../../chain/actions/verify-signer.ts";
+import type { SigningWallet } from "../../chain/clients/market-client.ts";
+import { getBlockHead } from "../../chain/reading/head.ts";
+import { requireAccount } from "../../chain/sending/send-call.ts";
 import { type AskerContext, addToQuery, refuseReplaced, requireQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";
 import { quoteExpired } from "./ask-query.ts";

@@ -9,10 +9,10 @@ import {
 } from "@quorate/proofs/internal";
 import { createDomainClient, type JsonObject } from "@quorate/wire/internal";
 import type { Address } from "viem";
-import { getToken } from "../../actions/get-token.ts";
-import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
-import { checkArguments, type OptionNames } from "../../internal/check-arguments.ts";
-import { describeAmount } from "../../internal/describe-amount.ts";
+import { getToken } from "../../chain/actions/get-token.ts";
+import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
+import { describeAmount } from "../../chain/describe-amount.ts";
+import { checkArguments, type OptionNames } from "../../common/check-arguments.ts";
 import { getAsker, getQueryMarket } from "../client.ts";
 import { fetchDataset, findOffer } from "../fetch-dataset.ts";
 import { parseSubjectCard } from "../subject/handover.ts";

@@ -2,7 +2,7 @@ import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core/int
 import { type Circuit, verificationKeyFor } from "@quorate/proofs/internal";
 import type { DomainOffer } from "@quorate/wire/internal";
 import type { Hex } from "viem";
-import { checkArguments, type OptionNames, pickOptions } from "../../internal/check-arguments.ts";
+import { checkArguments, type OptionNames, pickOptions } from "../../common/check-arguments.ts";
 import { getAsker, getTrustedProofs } from "../client.ts";
 import { parseConsentFile } from "../subject/handover.ts";
 import type { QueryClient } from "../types.ts";

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
-import { sealedFiles } from "../../internal/storage/sealed-files.ts";
-import type { SealedRecords } from "../../internal/storage/sealed-records.ts";
+import { sealedFiles } from "../../store/sealed-files.ts";
+import type { SealedRecords } from "../../store/sealed-records.ts";
 import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
 import { type QueryStore, sortQueries } from "./store.ts";
 

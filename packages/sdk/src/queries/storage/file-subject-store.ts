@@ -1,4 +1,4 @@
-import { sealedFiles } from "../../internal/storage/sealed-files.ts";
+import { sealedFiles } from "../../store/sealed-files.ts";
 import { type FileQueryStoreOptions, toKeyOption } from "./file-query-store.ts";
 import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./subject-store.ts";
 

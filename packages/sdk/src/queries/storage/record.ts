@@ -12,9 +12,9 @@ import {
 } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
-import type { ProofWords } from "../../actions/answer.ts";
-import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../internal/schemas.ts";
-import type { AskedBatch, SentTransaction } from "../../internal/sending/send-journal.ts";
+import type { ProofWords } from "../../chain/actions/answer.ts";
+import type { AskedBatch, SentTransaction } from "../../chain/sending/send-journal.ts";
+import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../common/schemas.ts";
 
 /** The purpose of an asker's transaction. */
 export type QueryPurpose = "approve" | "deposit" | "ask" | "expire";

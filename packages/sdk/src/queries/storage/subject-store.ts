@@ -2,7 +2,7 @@ import type { IdentityDocument } from "@quorate/receipt-check/internal/questions
 import type { JsonObject, SubjectKey } from "@quorate/wire/internal";
 import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import * as z from "zod";
-import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../internal/schemas.ts";
+import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../common/schemas.ts";
 import { decodeWith } from "./record.ts";
 
 /** A record as the subject first saw or last accepted it, for detecting changes. */

@@ -9,7 +9,7 @@ import {
   subjectFromSecret,
 } from "@quorate/proofs/internal";
 import type { Address, Hex } from "viem";
-import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
+import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
 import { type GivenConsent, type SubjectState, type SubjectStore, subjectStateId } from "../storage/subject-store.ts";
 import { enroll } from "./enroll.ts";
 import { acceptChange, listRecords } from "./fetch-records.ts";

@@ -9,7 +9,7 @@ import {
   subjectIdOf,
 } from "@quorate/proofs/internal";
 import type { SubjectReply } from "@quorate/wire/internal";
-import { readRoot } from "../../actions/read-root.ts";
+import { readRoot } from "../../chain/actions/read-root.ts";
 import type { SubjectState } from "../storage/subject-store.ts";
 import {
   type FetchedRecord,

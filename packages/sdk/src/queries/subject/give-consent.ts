@@ -10,9 +10,9 @@ import {
 } from "@quorate/proofs/internal";
 import { type JsonObject, sealConsent } from "@quorate/wire/internal";
 import { isAddressEqual, keccak256 } from "viem";
-import { readDataset } from "../../actions/read-dataset.ts";
-import { readRoot } from "../../actions/read-root.ts";
-import { read } from "../../internal/reading/read.ts";
+import { readDataset } from "../../chain/actions/read-dataset.ts";
+import { readRoot } from "../../chain/actions/read-root.ts";
+import { read } from "../../chain/reading/read.ts";
 import type { GivenConsent } from "../storage/subject-store.ts";
 import { fetchRecords } from "./fetch-records.ts";
 import {

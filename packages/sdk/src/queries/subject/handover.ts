@@ -2,7 +2,7 @@ import { FatalError, type Hex } from "@quorate/core/internal";
 import { isPublicKey } from "@quorate/proofs/internal";
 import { isAddressEqual, numberToHex } from "viem";
 import * as z from "zod";
-import { addressSchema, bigSchema, hexSchema } from "../../internal/schemas.ts";
+import { addressSchema, bigSchema, hexSchema } from "../../common/schemas.ts";
 import type { SealedConsent, SubjectCard } from "./subject-client.ts";
 
 const cardSchema = z.object({

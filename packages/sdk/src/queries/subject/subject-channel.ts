@@ -16,8 +16,8 @@ import {
   subjectRequestHash,
 } from "@quorate/wire/internal";
 import { isAddressEqual, zeroAddress } from "viem";
-import type { MarketClient } from "../../client/market-client.ts";
-import { getBlockHead } from "../../internal/reading/head.ts";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
+import { getBlockHead } from "../../chain/reading/head.ts";
 import { findKeyProblem } from "../asker/question-key.ts";
 import { type FetchedDataset, fetchDataset } from "../fetch-dataset.ts";
 

@@ -2,7 +2,7 @@ import { type Clock, FatalError, isQuorateError, type MarketDomain } from "@quor
 import type { IdentityDocument, KnownVerifiers, Subject } from "@quorate/proofs/internal";
 import type { SubjectReply } from "@quorate/wire/internal";
 import type { Hex } from "viem";
-import type { MarketClient } from "../../client/market-client.ts";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
 import type { SubjectState } from "../storage/subject-store.ts";
 import type { SubjectChannel } from "./subject-channel.ts";
 

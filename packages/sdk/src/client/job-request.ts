@@ -1,0 +1,89 @@
+import type { OriginRecipe } from "../chain/origins/recipe.ts";
+import type { BatchParameters } from "../jobs/batch/types.ts";
+import type { DrawDraft } from "../jobs/prepare/types.ts";
+import type { SeriesParameters } from "../jobs/series/run-series.ts";
+import type { JobOptions } from "../jobs/steps/request/job-options.ts";
+import type { RunParameters } from "../jobs/types.ts";
+import type { FileReport, ProgramSource } from "../load/types.ts";
+import type { MapTask } from "../programs/tasks/package-tasks.ts";
+import type { Amount } from "./amounts.ts";
+
+/** A program, its inputs, and what you're willing to pay. */
+export type JobRequest = ProgramSource &
+  Omit<JobOptions, "token" | "priceCeiling" | "bond" | "carrierFee"> &
+  Omit<RunParameters, "package" | "options" | "maxTotal" | "localRun" | "autoLimits" | "snapshot"> & {
+    /** Data files to fetch from a chain or an earlier job. Anyone who checks the certificate fetches them again. */
+    readonly origins?: readonly OriginRecipe[] | undefined;
+    /** More RPC endpoints for `origins`, asked first: archive endpoints, or those of another chain. */
+    readonly originRpc?: readonly string[] | undefined;
+    /** The most that each provider gets. A job pays three, so it isn't the total. */
+    readonly maxPrice: Amount;
+    /** The most that everything may cost together, without gas. Default: what the first and a second panel can cost. */
+    readonly maxTotal?: Amount | undefined;
+    /** What each provider locks. Default: the maximum price. */
+    readonly bond?: Amount | undefined;
+    /** What whoever settles the job gets. Default: what settling costs, and at least 5% of the maximum price. */
+    readonly settlementFee?: Amount | undefined;
+    /**
+     * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. That run also
+     * raises the `limits` that you leave out, as far as the program needs. Default true.
+     */
+    readonly localRun?: boolean | undefined;
+    /**
+     * Lets a draw without a seed lock its list on chain and wait for one. That can't be undone. `name` is what
+     * participants were told beforehand, and becomes public. The lock comes after every check, but before offers, so
+     * it has its own `confirm`.
+     */
+    readonly draw?: Pick<DrawDraft, "name" | "seedFrom" | "onProgress" | "confirm"> | undefined;
+  };
+
+/** Without `maxPrice`, the estimate is for the suggested one. */
+export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice?: Amount | undefined };
+
+/** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
+export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &
+  Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
+    /** Each task's `args`, `stdin` and `files`. */
+    readonly tasks: readonly Partial<MapTask>[];
+    /** Tasks in one job, which share its limits. Default: as many as fit by the preview, up to 100. */
+    readonly perJob?: number | undefined;
+    /**
+     * Whether a few tasks run here first, so that a broken program costs nothing. That run also raises the memory and
+     * output `limits` that you leave out. Default true.
+     */
+    readonly localRun?: boolean | undefined;
+  };
+
+/** The job of one period of a series. */
+export type PeriodRequest = Omit<JobRequest, "id" | "draw">;
+
+/** A job that is repeated for each month, week or day. */
+export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
+  /** The most that one period may cost, with all its attempts. */
+  readonly budget: Amount;
+  /**
+   * Returns the job of a period such as `2027-01`, or undefined if it has no data. It's only called when a new job is
+   * needed.
+   */
+  readonly getJob: (period: string) => PeriodRequest | undefined | Promise<PeriodRequest | undefined>;
+};
+
+/** What was also passed to `onWarning`, before anything was paid. */
+export type WithWarnings = {
+  /** What was guessed, ignored or renamed. Show them with the result. */
+  readonly warnings: readonly string[];
+};
+
+/** How a table was read. */
+export type TableReading = FileReport & {
+  /** The reading in words, as the command line prints it. */
+  readonly description: string;
+  /** In a series, the period whose job read it. */
+  readonly period?: string;
+};
+
+/** How each table was read. `estimateJob` tells before anything is paid. */
+export type WithTables = {
+  /** How each table was read. If one is `unconfirmed`, check its `mapping`, and pass that from then on. */
+  readonly tables: readonly TableReading[];
+};

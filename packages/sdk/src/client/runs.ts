@@ -1,0 +1,84 @@
+import { checkOptions } from "../common/check-options.ts";
+import { withPlainJson } from "../common/with-plain-json.ts";
+import type { JobClient } from "../jobs/client.ts";
+import { claim } from "../jobs/engine/claim.ts";
+import { getRunKey } from "../jobs/engine/identity.ts";
+import { finishJob } from "../jobs/finish-job.ts";
+import { cancelRun, eraseRun, getRun, type RunStatus, requirePayable, requireRun } from "../jobs/manage-run.ts";
+import { waitForCalls } from "../jobs/reservation.ts";
+import { resumeSession } from "../jobs/resume-session.ts";
+import type { CanceledRequest } from "../jobs/steps/request/cancel-request.ts";
+import type { RunOptions, RunOutput } from "../jobs/types.ts";
+import type { ConnectionContext } from "./context.ts";
+import type { WithTables, WithWarnings } from "./job-request.ts";
+import { getRunDefaults } from "./jobs.ts";
+import { runIdSchema, runOptionsSchema } from "./request-schema.ts";
+import { readNotes } from "./run-notes.ts";
+
+/** The calls of a connection that take the `id` of a `runJob`. A run exists from the moment of that call. */
+export type RunCalls = {
+  /** Says where a run stands, without continuing it. Undefined if there's none with this `id`. */
+  getRun(id: string, options?: Pick<RunOptions, "signal">): Promise<RunStatus | undefined>;
+  /**
+   * Continues a run without its program and data, and returns what `runJob` does, also after it has finished. It pays
+   * for an unpaid request, and waits while another call has the run.
+   *
+   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`, `REQUEST_EXPIRED`, `RESULT_EXPIRED`; what
+   *   `runJob` throws.
+   */
+  resumeRun(id: string, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
+  /**
+   * Cancels a run that hasn't paid, or a batch that hasn't begun. Its call ends with `JOB_CANCELED`, and its `id` is
+   * free again. If no job was requested yet, `jobId` is the zero hash.
+   *
+   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`; what `cancelJob` throws.
+   */
+  cancelRun(id: string, options?: Pick<RunOptions, "signal">): Promise<CanceledRequest>;
+  /**
+   * Deletes a run with its result and the keys of its jobs, and cancels its unpaid request. Its `id` never pays again.
+   *
+   * @throws FatalError `RUN_UNKNOWN`; RetryableError `RUN_LOCKED`, `JOB_NOT_SETTLED`
+   */
+  eraseRun(id: string, options?: Pick<RunOptions, "signal">): Promise<void>;
+};
+
+/** Binds the calls that take a run's idempotency key to a connection. */
+export function createRunCalls(context: ConnectionContext, getClient: () => JobClient): RunCalls {
+  const bind =
+    <Result>(name: string, act: (client: JobClient, id: string, signal?: AbortSignal) => Promise<Result>) =>
+    async (id: string, options: Pick<RunOptions, "signal"> = {}): Promise<Result> => {
+      checkOptions(name, runIdSchema, { ...options, id });
+      return await act(getClient(), id, options.signal);
+    };
+
+  return {
+    getRun: bind("getRun", getRun),
+    cancelRun: bind("cancelRun", cancelRun),
+    eraseRun: bind("eraseRun", eraseRun),
+
+    async resumeRun(id, given = {}) {
+      checkOptions("resumeRun", runIdSchema, { id });
+      checkOptions("resumeRun", runOptionsSchema, given);
+      const options = { ...getRunDefaults(context), ...given };
+      await context.market.refresh?.(options.signal);
+
+      const client = getClient();
+      const key = getRunKey(client, id);
+      await waitForCalls(client.runStore, key, options.signal);
+
+      const claimed = await claim(client, key, options.signal);
+      try {
+        const run = await requireRun(client, claimed);
+        await requirePayable(client, run, options.signal);
+
+        const notes = await readNotes(client, run);
+        for (const warning of notes.warnings) context.warn(warning);
+
+        const output = await finishJob(await resumeSession(client, run, {}, options), options, id);
+        return withPlainJson({ ...output, ...notes });
+      } finally {
+        await claimed.unlock();
+      }
+    },
+  };
+}

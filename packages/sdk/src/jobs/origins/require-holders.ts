@@ -1,0 +1,31 @@
+import { FatalError } from "@quorate/core";
+import { findHoldersDoubt } from "../../verify/read/check-holders.ts";
+import { originWording as wording } from "../../verify/verdict/origin-wording.ts";
+import { type FetchedOrigin, findChainTable } from "./fetch-origins.ts";
+
+/**
+ * Checks the data of `holder-rewards` before payment, as a certificate's reader will afterward.
+ *
+ * @returns A warning, if the holders can't be confirmed.
+ * @throws FatalError `ORIGIN_MISMATCH` if the token reports other balances.
+ */
+export async function requireHolders(
+  [fetched]: readonly FetchedOrigin[],
+  args: readonly string[],
+): Promise<string | undefined> {
+  if (fetched === undefined || fetched.origin.kind === "job")
+    return `${wording.notFromChain} A certificate will say so. Use an origin with the token's Transfer events.`;
+
+  const table = findChainTable(fetched);
+  if (table === undefined) return wording.notCompared("Pass the objects that fetchOrigins returned, not copies.");
+
+  const doubt = await findHoldersDoubt(table, args, wording);
+  if (doubt?.isContradicted) {
+    throw new FatalError(
+      "ORIGIN_MISMATCH",
+      `The rewards wouldn't match what the token reports. ${doubt.words} Start the recipe at the token's creation. ` +
+        "If its balances change without Transfer events, list the amounts yourself and use reward-root.",
+    );
+  }
+  return doubt && `Holders may be missing or wrong. ${doubt.words}`;
+}

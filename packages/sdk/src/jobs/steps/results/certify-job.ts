@@ -1,0 +1,134 @@
+import {
+  derivePackageKeys,
+  deriveResultKey,
+  FatalError,
+  hex,
+  isQuorateError,
+  readSharedFile,
+} from "@quorate/core/internal";
+import { getAddress, type Hex, hexToBytes } from "viem";
+import type { JobBlocks, JobEvidence } from "../../../chain/evidence/evidence.ts";
+import { evidenceUnavailable } from "../../../chain/evidence/fetch-evidence.ts";
+import {
+  type Certificate,
+  type CertificateShows,
+  parseCertificateTitle,
+  type ShownPackage,
+} from "../../../verify/parse/certificate.ts";
+import type { RequesterContext } from "../context.ts";
+import type { JobRecord } from "../storage/record.ts";
+import { requireRecord } from "../tracking/recover-job.ts";
+import { fetchRecordPackage, packageGone } from "./fetch-package.ts";
+import { fetchResult } from "./fetch-result.ts";
+import { findJobBlocks } from "./find-job-blocks.ts";
+import { fetchAndSaveEvidence, readSavedEvidence, waitForEvidence } from "./saved-evidence.ts";
+
+// Loaded on demand, because it imports every ready program.
+const loadShowPackage = () => import("./show-package.ts");
+
+/** Options of `Requester.certify`. */
+export type CertifyOptions = {
+  /** Anything that isn't shown stays secret. Default `result`. */
+  readonly shows?: CertificateShows;
+  /** One line of up to 100 characters. Checkers show it as unchecked text. */
+  readonly title?: string | undefined;
+  /**
+   * Makes the certificate last: readers learn who agreed and when, even after their RPC endpoints have dropped the
+   * job's events. Default false.
+   */
+  readonly evidence?: boolean | undefined;
+  readonly signal?: AbortSignal;
+};
+
+/**
+ * Creates a certificate for an accepted result, which anyone can check.
+ *
+ * @throws Errors of `fetchResult`; RetryableError `PACKAGE_NOT_ON_RELAYS` if the program or data to show are gone;
+ *   FatalError `PACKAGE_IN_ONE_PIECE` if the package's hash doesn't let its program be shown without its data;
+ *   `CERTIFICATE_TITLE_INVALID`; with `evidence`, `EVIDENCE_UNAVAILABLE` and `EVIDENCE_UNSUPPORTED`.
+ */
+export async function certifyJob(
+  context: RequesterContext,
+  jobId: Hex,
+  { shows = "result", title, evidence = false, signal }: CertifyOptions = {},
+): Promise<Certificate> {
+  const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
+  const record = await requireRecord(context, jobId);
+  const { bytes } = await fetchResult(context, jobId, { ...(signal && { signal }), needsFinality: true });
+
+  const history = evidence
+    ? await getEvidence(context, record, signal)
+    : { blocks: await getBlocks(context, record, signal) };
+
+  const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
+  return {
+    version: 1,
+    ...titled,
+    chainId: context.domain.chainId,
+    market: getAddress(context.domain.market),
+    request: record.request,
+    resultKey: hex(deriveResultKey(hexToBytes(record.packageKey), jobId)),
+    result: bytes,
+    ...shown,
+    ...history,
+  };
+}
+
+async function getEvidence(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<JobEvidence> {
+  const { jobId } = record;
+  await waitForEvidence(signal, jobId);
+  const saved = await readSavedEvidence(context, jobId);
+  if (saved !== undefined) return { blocks: saved.blocks, evidence: saved.evidence };
+
+  const blocks = await findJobBlocks(context, record, { signal }).catch((cause: unknown) => {
+    signal?.throwIfAborted();
+    throw isQuorateError(cause, "NODE_UNREACHABLE") ? cause : evidenceUnavailable(jobId, cause);
+  });
+  return await fetchAndSaveEvidence(context, jobId, blocks, signal);
+}
+
+async function getBlocks(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<JobBlocks> {
+  const saved = await readSavedEvidence(context, record.jobId);
+  if (saved !== undefined) return saved.blocks;
+
+  try {
+    return await findJobBlocks(context, record, { signal });
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    // The endpoint has pruned the events. These are only hints, from which a reader's endpoint can search.
+    return { opened: record.createdAtBlock, settled: record.createdAtBlock };
+  }
+}
+
+async function fetchShown(
+  { relays }: RequesterContext,
+  record: JobRecord,
+  shows: Exclude<CertificateShows, "result">,
+  signal: AbortSignal | undefined,
+): Promise<ShownPackage> {
+  const { listShownShared, showPackage } = await loadShowPackage();
+  const { pkg } = await fetchRecordPackage({ relays }, record, signal);
+  const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
+  const shown = showPackage(contentKey, pkg, shows);
+
+  const small = listShownShared(pkg.manifest);
+  const get = (cid: string): Promise<Uint8Array> => relays.getBlock(cid, signal === undefined ? {} : { signal });
+  try {
+    const shared = await Promise.all(
+      small.map(async ([name, file]) => [name, await readSharedFile(file, get)] as const),
+    );
+    return shared.length === 0 ? shown : { ...shown, shared: Object.fromEntries(shared) };
+  } catch (cause) {
+    signal?.throwIfAborted();
+    if (cause instanceof FatalError) throw cause;
+    throw packageGone(record.jobId, cause);
+  }
+}

@@ -1,6 +1,0 @@
-// For pages without a bundler. `scripts/pack.ts` bundles this into `quorate-result.js`.
-import { checkCertificate } from "../certificates/check-certificate.ts";
-import { defineResultElement } from "./element.ts";
-
-defineResultElement();
-Object.assign(globalThis, { quorateResult: { checkCertificate } });

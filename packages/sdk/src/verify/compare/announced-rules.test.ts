@@ -1,0 +1,103 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Package, utf8, withDataNote } from "@quorate/core/internal";
+import type { TableMapping } from "@quorate/tables/internal";
+import { encodeTableRecord } from "../../programs/tables/write-record.ts";
+import { examplePackage } from "../../testing/example-package.ts";
+import { buildJob } from "../../testing/identified-job.ts";
+import { BY_BEACON, BY_BLOCK, DRAW, getDrawArguments } from "../../testing/locked-draw.ts";
+import { COUNT, ELECTION } from "../../testing/opened-link.ts";
+import type { LinkAnnouncement } from "../parse/announcement.ts";
+import { linkWording } from "../verdict/link-wording.ts";
+import { compareRules, hasAnnouncedName, listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
+import { compareColumns } from "./optional-columns.ts";
+
+const { differs, tableTopics } = linkWording;
+const RAFFLE = { ...ELECTION, name: BY_BEACON.id.name, program: DRAW, settings: { seats: "2" } };
+const Status = { keep: ["Paid"], skip: ["Test"], public: true };
+const MAPPING: TableMapping = { version: 1, columns: { 1: "First" }, unique: "ID", where: { Status }, ignore: [] };
+
+const { manifest, files } = await examplePackage(COUNT);
+const program = { manifest, files: new Map([[manifest.program, files.get(manifest.program) as Uint8Array]]) };
+const withMapping = (changes: Partial<TableMapping>): Package =>
+  withDataNote(program, encodeTableRecord({ mapping: { ...MAPPING, ...changes } }, []));
+const compare = (pkg: Package) =>
+  compareRules({ ...ELECTION, mapping: MAPPING }, { requester: ELECTION.requester, pkg, isWhole: true });
+
+test("a job with the announced mapping follows its link", async () => {
+  assert.equal(typeof (await compare(withMapping({}))), "object");
+});
+
+for (const [what, changes, topic] of [
+  ["keeps other values", { where: { Status: { ...Status, keep: ["Paid", "Test"] } } }, "filters"],
+  ["skips other values", { where: { Status: { ...Status, skip: ["Late"] } } }, "filters"],
+  ["has no filter", { where: {} }, "filters"],
+  ["lets a voter's latest ballot count", { time: "At" }, "columns"],
+  ["identifies voters otherwise", { unique: "Email" }, "columns"],
+] as const) {
+  test(`a job that ${what} differs in its ${topic}`, async () => {
+    assert.equal(await compare(withMapping(changes)), differs.table(tableTopics[topic]));
+  });
+}
+
+test("a job has to keep and skip the announced lines", async () => {
+  const job = { requester: ELECTION.requester, pkg: program, isWhole: true };
+  for (const lines of [{ keepLines: [2] }, { skipLines: [2] }])
+    assert.equal(await compareRules({ ...ELECTION, ...lines }, job), differs.table(tableTopics.lines));
+});
+
+test("the table isn't blamed if other rules differ too", async () => {
+  const pkg = withMapping({ time: "At" });
+  const engine = { ...manifest.engine, version: "0.32.0+99" };
+  assert.equal(await compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), differs.other);
+});
+
+test("the announced program doesn't count if something could change it", async () => {
+  const altered = { ...program, manifest: { ...manifest, env: { A: "1" } } };
+  assert.equal(await compare(altered), differs.otherProgram(`${COUNT.title} ${COUNT.version}`));
+});
+
+test("a draw has the announced name only with a beacon", () => {
+  const sources = [BY_BEACON, { ...BY_BEACON, id: { name: "June raffle" } }, BY_BLOCK, "dice"];
+  const hasName = (source: (typeof sources)[number]) =>
+    hasAnnouncedName(RAFFLE, { manifest: { ...manifest, args: getDrawArguments(source) }, files });
+  assert.deepEqual(sources.map(hasName), [true, false, false, false]);
+});
+
+test("lists every setting that a link fixes, and no seed", () => {
+  assert.deepEqual(listAnnouncedSettings(RAFFLE), [
+    { name: "seats", value: "2", isDefault: false },
+    { name: "total-line", value: "refuse", isDefault: true },
+  ]);
+});
+
+test("shows what each filter keeps and skips", () => {
+  const where = { Status, Shop: { keep: ["North"], public: true } };
+  const rules = listTableRules({ ...ELECTION, mapping: { ...MAPPING, where } });
+
+  assert.deepEqual(
+    rules.map(({ id }) => id),
+    ["tableColumns", "tableFilter", "tableSkipped"],
+  );
+  assert.match(rules.at(-1)?.text ?? "", /^.Status. = .Test.$/);
+  assert.deepEqual(listTableRules(ELECTION), []);
+});
+
+test("only a link without a mapping leaves weights open by saying how they're shown", async () => {
+  const list = async (announcement: LinkAnnouncement, heading: string, source = "") => {
+    const job = buildJob(announcement.program.name, {
+      "t.csv": `${heading}\n${heading.includes(",") ? "Ada,2" : "Ada"}\n`,
+    });
+    const settings = { "weighted-ballots": "hidden" };
+    const { differing } = await compareColumns(
+      { ...announcement, settings },
+      { ...job, files: new Map(job.files).set("main.js", utf8(source)) },
+    );
+    return differing;
+  };
+
+  assert.deepEqual(await list(ELECTION, "1,ballots"), []);
+  assert.deepEqual(await list({ ...ELECTION, mapping: MAPPING }, "1,ballots"), ["ballots"]);
+  assert.deepEqual(await list(RAFFLE, "name,tickets"), ["tickets"]);
+  assert.deepEqual(await list(RAFFLE, "name", "tickets"), []);
+});
