@@ -53,8 +53,8 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
     const file = join(home, "certificate.json");
     writeFileSync(file, text);
     const args = ["check", file, ...(again ? ["--again"] : []), "--market", market, "--rpc", ...rpc];
-    const { code, stdout, stderr } = await quorate(args, { home });
-    const printed = code === 0 ? stdout.toString() : stderr.replace(/^CERTIFICATE_REFUSED: /, "");
+    const { stdout, stderr } = await quorate(args, { home });
+    const printed = stdout.length > 0 ? stdout.toString() : stderr.replace(/^CERTIFICATE_REFUSED: /, "");
     const [verdict = ""] = printed.split("\n\n");
     return { sentence: verdict.split("\n")[0] ?? "", text: `${verdict} ${/^Program: .*/m.exec(printed)}` };
   }

@@ -139,6 +139,7 @@ export async function checkCertificates(market: Market, files: readonly string[]
 
   for (const file of files) {
     const line = `check ${file} ${asStranger(market)} --provider ${providers} ${flags}`;
-    assert.match((await getMember(market, "Lender").run(line.trim())).stdout, /^Accepted by/m);
+    // Nobody announced these jobs, so most are amber.
+    assert.match(await getMember(market, "Lender").shell(`quorate ${line} || test $? = 6`), /^Accepted by/m);
   }
 }

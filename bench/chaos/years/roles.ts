@@ -100,7 +100,8 @@ export function createChecks(
 
   return {
     async certificate(file, providers) {
-      const line = `quorate check ${file} --market ${address} --rpc $RPC --provider ${list(providers)}`;
+      // Nobody announced these scripts, so they're amber.
+      const line = `quorate check ${file} --market ${address} --rpc $RPC --provider ${list(providers)} || test $? = 6`;
       assert.match(await tally.measure("check", stranger, () => stranger.run(line)), /^Accepted by/m);
     },
     async receipt(file, providers) {

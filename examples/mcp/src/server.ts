@@ -50,6 +50,10 @@ const checkInput = z.strictObject({
   certificate: z.string().describe("The certificate's text"),
   program: z.string().optional().describe("Require this ready program, or a script with this SHA-256"),
   rules: z.string().optional().describe("Require the rules hash that the organizer announced"),
+  requester: z
+    .templateLiteral(["0x", z.string()])
+    .optional()
+    .describe("Require the organizer's account. Anyone can run a job with the same rules"),
 });
 
 export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }: Settings): McpServer {
@@ -144,9 +148,10 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       signal,
     });
 
-    const { verdict, sentence, explanation, facts, ruleFacts = [], certificate } = checked;
+    const { verdict, sentence, caveats, explanation, facts, ruleFacts = [], certificate } = checked;
+    const isVerified = verdict === "accepted" && caveats.length === 0;
     const result = verdict === "accepted" && certificate ? showResult(certificate.result) : undefined;
-    return { verdict, sentence, explanation, facts: [...facts, ...ruleFacts], result };
+    return { isVerified, verdict, sentence, explanation, facts: [...facts, ...ruleFacts], result };
   }
 
   /** A call that pays nothing has no ID of its own, so it gets one from its arguments. */
@@ -210,7 +215,8 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
   server.registerTool(
     "check_certificate",
     {
-      description: "Checks a certificate against the chain. Report its whole sentence, which has the caveats.",
+      description:
+        "Checks a certificate against the chain. Call it good only if isVerified is true. Report its whole sentence, which has the caveats.",
       inputSchema: checkInput,
       annotations: readOnly,
     },

@@ -129,7 +129,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     .addHelpText(
       "after",
       "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no " +
-        "result, 130 stopped, 1 a bug.",
+        "result, 6 not fully verified, 7 only checked offline, 130 stopped, 1 a bug.",
     );
 
   for (const [name, [about, load]] of Object.entries(groups)) {

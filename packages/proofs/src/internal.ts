@@ -30,6 +30,7 @@ export {
   findKeyRisk,
   formatDecimal,
   getChallengeAddress,
+  hasCaveats,
   hash,
   type IdentityDocument,
   type IdentityField,

@@ -69,7 +69,7 @@ export {
   statementSchema,
 } from "./statement.ts";
 export { decodeValue, encodeValue, formatDecimal, parseDecimal, SIGN_SHIFT, VALUE_LIMIT } from "./value.ts";
-export { describeKeyRisk, judgeReceipt, type KeyRisk } from "./verdict.ts";
+export { describeKeyRisk, hasCaveats, judgeReceipt, type KeyRisk } from "./verdict.ts";
 export {
   developmentVerifiers,
   isNonMalleable,

@@ -79,6 +79,11 @@ export function judgeReceipt(facts: ReceiptFacts, statement?: string | undefined
   };
 }
 
+/** Whether the verdict's sentence names something that isn't known. */
+export function hasCaveats(facts: ValidFacts): boolean {
+  return listUnknowns(facts).length > 0;
+}
+
 /** The warning to show wherever such keys are used. */
 export function describeKeyRisk(risk: KeyRisk): string {
   switch (risk) {

@@ -125,10 +125,8 @@ export async function runBackend(user: User): Promise<void> {
   const report = await post("may", table, 200);
   assert.match(report.result, /13\.75/);
   for (const caveats of [report.warnings, report.tables]) assert.match(caveats.join(), /Status/);
-  const verdict = await run(
-    `npx --no-install quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`,
-  );
-  assert.match(verdict, /^Accepted by/);
+  const check = `npx --no-install quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`;
+  assert.match(await run(`${check} || echo exit code $?`), /^Accepted by.*^exit code 6$/ms);
 
   // The next start moves everything into PostgreSQL.
   await server.kill();

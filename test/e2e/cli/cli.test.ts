@@ -16,7 +16,7 @@ import { lazy, step } from "../../support/fixtures.ts";
 import { createWeakKey } from "../support/keys.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 import { folder, market, newcomers, setAutomine } from "./market.ts";
-import { fails, inShell, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
+import { fails, inShell, notGreen, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
 
 const PROGRAM = `export default function ({ files, args }) {
   const rows = files.text("readings-of-may.csv").trim().split("\\n").slice(1);
@@ -418,7 +418,7 @@ test("a third party without a key or state checks a certificate and reruns the p
   await fails(["check", file], { code: "CONFIG_NO_NETWORK", exit: 2 }, stranger);
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];
   const checked = await quorate(["check", file, "--again", ...trusted], stranger);
-  assert.equal(checked.code, 0, checked.stderr);
+  assert.equal(checked.code, 6, checked.stderr);
   const printed = checked.stdout.toString();
   assert.match(printed, /^Accepted by 3 of 3 providers on /);
   assert.match(printed, /Run again here, the program gives the same result/);
@@ -470,7 +470,7 @@ test("repeats a draw with an unpredictable seed for each month that has a list, 
   const [badge, shown] = [join(folder, "badge.svg"), join(folder, "shown")];
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];
   const checking = ["check", join(site, `${now}.json`), ...trusted, "--badge", badge, "--save", shown];
-  const checked = await ok(checking, { home: newHome().home });
+  const checked = await notGreen(checking, { home: newHome().home });
   assert.equal(checked.verdict, "accepted");
   assert.match(checked.draw as string, new RegExp(`as "Raffle ${now}".*of the test beacon.*no other draws`));
   const { opened, settled } = checked.blocks as { opened: number; settled: number };

@@ -17,7 +17,7 @@ import { temporaryFolder } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
 import { changeOneLine, deploy, deployHeldToken, newAddress } from "../support/holders.ts";
 import { market, setAutomine } from "./market.ts";
-import { fails, ok, runHere, startCommand } from "./quorate.ts";
+import { fails, notGreen, ok, runHere, startCommand } from "./quorate.ts";
 
 const ARTIFACT = join(root, "artifacts/contracts/examples/RewardDistributor.sol/RewardDistributor.json");
 const TIMEOUT_MS = 120_000;
@@ -124,7 +124,7 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
     assert.equal(((await ok(["job", "list"], user)).jobs as unknown[]).length, 1);
     const file = join(folder, "run.json");
     await ok(["job", "certify", `${id}`, "--show", "everything", "--out", file], user);
-    const [checked] = (await ok(["check", file], user)).origins as CheckedOrigin[];
+    const [checked] = (await notGreen(["check", file], user)).origins as CheckedOrigin[];
     assert.equal(checked?.sentence, `The data is what the chain held at block ${block}.`);
     return id as Hex;
   });

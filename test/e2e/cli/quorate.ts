@@ -153,6 +153,17 @@ export async function ok(args: readonly string[], options: CliOptions = {}): Pro
   return oneLine(ended) as Record<string, unknown>;
 }
 
+/** Runs a check with `--json`, expects the exit code of amber or the given one, and returns its verdict. */
+export async function notGreen(
+  args: readonly string[],
+  options: CliOptions,
+  exit = 6,
+): Promise<Record<string, unknown>> {
+  const ended = await runWithJson(args, exit, options);
+  assert.equal(ended.code, exit, `quorate ${args.join(" ")}: ${ended.stdout.toString("utf8")}${ended.stderr}`);
+  return oneLine(ended) as Record<string, unknown>;
+}
+
 /** Runs a command with `--json` and expects it to fail with a code, in both JSON and text. */
 export async function fails(
   args: readonly string[],

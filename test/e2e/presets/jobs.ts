@@ -24,14 +24,14 @@ export async function runAnnouncedJob(
 
   await runCleanly(requester, `job certify ${jobId} --show everything --out rates.json`);
   const check = `check rates.json ${await market.addStranger()}`;
-  const shown = (await runCleanly(requester, check)).stdout;
+  const shown = (await requester.runAmber(check)).stdout;
   assert.match(shown, /^The result:\n> rate,-5%\n> 3\.1,-5%\n> 2\.25,\+7%$/m);
 
   const [, engine] = /^Engine: (quickjs@\S+)$/m.exec(shown) ?? assert.fail(shown);
   const providers = market.providers.map(({ address }) => address).join(" ");
   const { verdict, caveats } = await runJson(
     requester,
-    `${check} --rules ${rules} --engine ${engine} --provider ${providers}`,
+    `${check} --rules ${rules} --requester ${requester.address} --engine ${engine} --provider ${providers}`,
   );
   assert.deepEqual([verdict, caveats], ["accepted", []]);
 }

@@ -18,6 +18,8 @@ export type Member = {
   readonly home: string;
   /** Fails unless the command succeeds. */
   run(line: string, stdin?: string): Promise<Finished>;
+  /** Fails unless the check is amber. */
+  runAmber(line: string): Promise<Finished>;
   /** Fails unless the command fails for this reason. */
   fail(line: string, reason: RegExp, stdin?: string): Promise<void>;
   /** Runs a shell script that has to succeed, and returns its output. */
@@ -57,6 +59,11 @@ export function toMember(
     address,
     home,
     run,
+    async runAmber(line) {
+      const finished = await execute(line, undefined);
+      assert.equal(finished.code, 6, `${name}: quorate ${line}\n${finished.log}`);
+      return finished;
+    },
     async fail(line, reason, stdin) {
       const { code, stderr, log } = await execute(line, stdin);
       assert.notEqual(code, 0, `${name}: quorate ${line}\n${log}`);

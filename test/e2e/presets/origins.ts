@@ -71,7 +71,9 @@ export async function rewardHolders(market: Market<"sponsor">): Promise<void> {
   const honest = await runJson(sponsor, `check rewards.json ${required} --origin whole.json`);
   assert.deepEqual([honest.verdict, honest.caveats], ["accepted", []]);
 
-  const unfair = await runJson(sponsor, `check partial.json ${required} --origin one-holder.json`);
+  const unfair = JSON.parse(
+    (await sponsor.runAmber(`check partial.json ${required} --origin one-holder.json --json`)).stdout,
+  );
   assert.match(unfair.sentence, /, but /);
   assert.match(JSON.stringify(unfair.caveats), SUPPLY_DIFFERS);
   await sponsor.fail(`check partial.json ${required} --origin whole.json`, /CERTIFICATE_REFUSED/);

@@ -26,7 +26,7 @@ import { generatePrivateKey } from "viem/accounts";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
 import { createSafe } from "../../support/safe.ts";
-import { fails, ok, quorate, startCommand } from "../cli/quorate.ts";
+import { fails, notGreen, ok, quorate, startCommand } from "../cli/quorate.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 
 const HEX32 = /^0x[0-9a-f]{64}$/;
@@ -419,7 +419,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
         [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent],
         [true, true, true, true],
       );
-      const offline = await ok([...verify, ...trusted, "--offline"], relying);
+      const offline = await notGreen([...verify, ...trusted, "--offline"], relying, 7);
       assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
       assert.match(offline.words as string, /Unanchored/);
       assert.equal(offline.ok, false, "nobody said which statement and person are expected");

@@ -14,7 +14,9 @@ const VERIFIED_ANSWER =
 const parseWinners = (json: string): string[] => JSON.parse(json).winners.map(({ name }: { name: string }) => name);
 
 async function followJobGuides({ run, read }: Terminal): Promise<void> {
-  const printed = await run(readTutorial("first-job"));
+  // A local market's draw is amber.
+  const printed = await run(readTutorial("first-job").replace(/^quorate check .*/m, "$& || echo exit code $?"));
+  assert.match(printed, /^exit code 6$/m);
   assert.match(printed, /^Accepted by [23] of 3 providers .* as the result of Fair draw/m);
   assert.match(printed, /^North: 160\nSouth: 80$/m);
 

@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
-import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
+import { type CliOptions, fails, notGreen, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { PRICE } from "../sdk/fixture.ts";
 import { startCliMarket } from "./scripted-market.ts";
 
@@ -62,7 +62,7 @@ test("publishes a program and maps it over a table through a stop, resume and re
   assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n4,16\r\n5,25\r\n");
   const again = await fails([...map, "--retry", "--per-job", "1"], { code: "USAGE_TASKS", exit: 2 }, user);
   assert.match(again.message, /nothing to retry/);
-  const checked = await ok(["check", jobs[0] as string, "--again"], stranger);
+  const checked = await notGreen(["check", jobs[0] as string, "--again"], stranger);
   assert.equal(checked.verdict, "accepted");
   writeFileSync(table, "side\n2\n2\n");
   const twice = await quorate(

@@ -10,7 +10,7 @@ import { sha256 } from "viem";
 import { generateLinkKey } from "../../../packages/sdk/src/verify/parse/link.ts";
 import { encodeRewardAnnouncement } from "../../../packages/sdk/src/verify/parse/reward-announcement.ts";
 import { seal } from "../../../packages/sdk/src/verify/parse/seal.ts";
-import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
+import { type CliOptions, fails, notGreen, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { createWeakKey } from "../../e2e/support/keys.ts";
 import { step } from "../../support/fixtures.ts";
 import { joinMarket, PASSPHRASE, startCliMarket } from "./scripted-market.ts";
@@ -119,7 +119,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     );
 
     assert.equal((await ok(run, user)).jobId, jobId);
-    const { results, keptUntil } = (await ok(["check", link, "--again", "--table", ballots], reader)) as Checked;
+    const { results, keptUntil } = (await notGreen(["check", link, "--again", "--table", ballots], reader)) as Checked;
     assert.deepEqual(
       [results.map((each) => [each.verdict, each.jobId]), toDays(keptUntil)],
       [[["accepted", jobId]], 365],
@@ -139,7 +139,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.equal(stderr.match(/can reveal how someone voted/g)?.length, 1);
 
     const checked = await quorate(["check", link, "--table", more], reader);
-    assert.equal(checked.code, 0, checked.stderr);
+    assert.equal(checked.code, 6, checked.stderr);
     assert.match(
       checked.stdout.toString(),
       /Result 1 of 2\n> [\s\S]*Result 2 of 2\n> .*Bo[\s\S]*data of result 2 of 2/,
@@ -185,7 +185,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.match(stderr, /but not the data[\s\S]*locked the list as "May raffle"/);
     assert.doesNotMatch(stdout.toString(), /Bo|Di|Ed/);
 
-    const { results } = (await ok(["check", draw, "--not-before", "2020-01-01T00:00Z"], reader)) as Checked;
+    const { results } = (await notGreen(["check", draw, "--not-before", "2020-01-01T00:00Z"], reader)) as Checked;
     assert.match(results[0]?.sentence ?? "", /had to be public before .* You saw it before that/);
     await fails(announce, { code: "LINK_NAME_USED", exit: 4 }, user);
   });
@@ -200,7 +200,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     setRelays(reader, [empty.url]);
     await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
     assert.equal(toDays(((await ok(["job", "announce", file], reader)) as Announced).keptUntil), 365);
-    assert.equal(((await ok(["check", link], reader)) as Checked).results.length, 2);
+    assert.equal(((await notGreen(["check", link], reader)) as Checked).results.length, 2);
 
     await ok(["relay", "remove-link", link], reader);
     await empty.stop();
@@ -208,7 +208,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
     const refused = await fails(["job", "announce", file], { code: "RELAY_PUBLISH_FAILED", exit: 4 }, reader);
     assert.match(refused.message, /operator has removed the link/);
-    assert.equal(((await ok(["check", file], reader)) as Checked).results.length, 2);
+    assert.equal(((await notGreen(["check", file], reader)) as Checked).results.length, 2);
   });
 });
 

@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type Address, utf8 } from "@quorate/core/internal";
-import { fails, ok, quorate, runHere, startCommand } from "../../e2e/cli/quorate.ts";
+import { fails, notGreen, ok, quorate, runHere, startCommand } from "../../e2e/cli/quorate.ts";
 import { step } from "../../support/fixtures.ts";
 import { PASSPHRASE, startCliMarket } from "./scripted-market.ts";
 
@@ -90,6 +90,6 @@ test("colluding providers never get a wrong result shown, saved or certified", a
     const piped = await runHere(["job", "result", id], home, PASSPHRASE);
     assert.equal(JSON.parse(piped.stdout.toString()).total, "16");
     await ok(["job", "certify", id, "--out", out], user);
-    assert.equal((await ok(["check", out], user)).verdict, "accepted");
+    assert.equal((await notGreen(["check", out], user)).verdict, "accepted");
   });
 });

@@ -47,7 +47,8 @@ async function verify(
   let printed = "";
   const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   const json = flags.includes("--json");
-  const code = await run(["--home", home, ...argv, ...flags], () => createOutput({ json, stdout: sink, stderr: sink }));
+  const stderr = json ? { write: () => true } : sink;
+  const code = await run(["--home", home, ...argv, ...flags], () => createOutput({ json, stdout: sink, stderr }));
   return [code, printed.replaceAll(/^….*\n/gm, "")];
 }
 
@@ -69,6 +70,16 @@ test("begins with what isn't known", async (t) => {
   assert.deepEqual([verdict, isYes], ["unanchored", false]);
   assert.match(sentence, /the chain wasn't asked/);
   assert.match((await verify(t, { endpoints: (all) => all.slice(1) }))[1], /good, but only one connection/);
+});
+
+test("exits with 0 only for a receipt without caveats", async (t) => {
+  for (const [given, expected] of [
+    [{}, 0],
+    [{ flags: [] }, 6],
+    [{ endpoints: (all) => all.slice(1) }, 6],
+    [{ flags: [...ID, "--offline"] }, 7],
+  ] satisfies [Case, number][])
+    assert.equal((await verify(t, given))[0], expected);
 });
 
 test("says that a receipt may be a copy, and words a challenge for its presenter", async (t) => {

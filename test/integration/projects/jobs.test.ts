@@ -7,7 +7,7 @@ import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
 import { previewPackage } from "@quorate/sdk/internal/steps";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
-import { ok, quorate } from "../../e2e/cli/quorate.ts";
+import { notGreen, ok, quorate } from "../../e2e/cli/quorate.ts";
 import { startCliMarket } from "../cli/scripted-market.ts";
 import { enterProject, writeFiles } from "./project-folder.ts";
 
@@ -80,7 +80,7 @@ test("the command line announces rules before the data exists, and runs a job, a
   const sent = ["--data", "scripts/excluded.txt"];
 
   const input = [...sent, "lists/Mäi.txt", "--stdin", "later/in.csv", "--arg", "lists/Mäi.txt"];
-  const { rules, dataFiles } = JSON.parse(
+  const { rules, requester, dataFiles } = JSON.parse(
     (await run("job", "rules", ...PROGRAM, ...input, "--json")).stdout.toString(),
   );
   assert.ok(dataFiles.includes("lists/Mäi.txt"));
@@ -108,7 +108,9 @@ test("the command line announces rules before the data exists, and runs a job, a
   );
   assert.match(shown.stderr, /this certificate shows them: scripts\/settings\.js, scripts\/split\.js/);
 
-  const verdict = JSON.parse((await run("check", "a.json", "--rules", rules, "--json")).stdout.toString());
+  const verdict = JSON.parse(
+    (await run("check", "a.json", "--rules", rules, "--requester", requester, "--json")).stdout.toString(),
+  );
   assert.deepEqual(
     verdict.caveats.filter(({ id }: { id: string }) => ["otherCode", "typedChoice"].includes(id)),
     [],
@@ -136,7 +138,7 @@ test("the command line announces rules before the data exists, and runs a job, a
       await ok(["job", "certify", jobId as string, "--show", "everything", "--out", certificate], user);
       assert.ok(statSync(certificate).size < 5_000);
 
-      const { program, caveats, steps } = await ok(["check", certificate, "--again"], user);
+      const { program, caveats, steps } = await notGreen(["check", certificate, "--again"], user);
       assert.partialDeepStrictEqual(program, { kind: "custom", file, sha256: hash("sha256", source) });
       assert.deepEqual(
         (caveats as { id: string }[]).map(({ id }) => id),

@@ -141,7 +141,7 @@ function prepare(pkg: Package): PreparedPackage | undefined {
 async function tryChanges(honest: Package, random: Random, changes: readonly Change[], pairs: number): Promise<number> {
   const market = mockJobMarket();
   const check = async (prepared: PreparedPackage, required: Partial<CertificateAccepts>) => {
-    const accepts = { ...market.accepts, providers: market.providers, ...required };
+    const accepts = { ...market.accepts, providers: market.providers, requester: market.requester, ...required };
     return await checkCertificate(market.certificate("", { prepared }), { client: market.client, accepts });
   };
 

@@ -30,7 +30,8 @@ function load({ settings, mapping }: Rules, file?: Uint8Array | string): Promise
 
 async function check(pkg: LoadedProgram, rules: Rules, table?: Uint8Array) {
   const certificate = market.certificate("1\n", { prepared: makePackage(pkg) });
-  const accepts = { ...market.accepts, providers: market.providers, rules: hashRules(await load(rules)).hash, table };
+  const { providers, requester } = market;
+  const accepts = { ...market.accepts, providers, requester, rules: hashRules(await load(rules)).hash, table };
   return await checkCertificate(certificate, { client: market.client, accepts });
 }
 

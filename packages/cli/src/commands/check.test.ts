@@ -10,6 +10,7 @@ import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { checkCertificate } from "@quorate/sdk";
 import { makePackage, parseTrustPolicy } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
+import { createKeystore } from "@quorate/service/internal";
 import { buildPackage } from "@quorate/testkit";
 import { proposeShows } from "../job/result/certificate-prompt.ts";
 import { createOutput } from "../output/output.ts";
@@ -76,7 +77,8 @@ test("quotes each line of a result or task, and ends with the verdict", async (t
       lines.filter((line) => line.includes("Fair draw")),
       ["> Accepted as the result of Fair draw 1.1."],
     );
-    assert.equal(lines.at(-1), `The verdict again: ${lines[0]}`);
+    assert.equal(lines.at(-2), `The verdict again: ${lines[0]}`);
+    assert.match(lines.at(-1) ?? "", /^VERDICT_AMBER/);
   }
 });
 
@@ -94,6 +96,27 @@ test("doesn't claim that a required provider is on the trust list", async (t) =>
   const { text } = await check(market.certificate("42\n"), "--provider", ...market.providers);
   assert.equal(text.match(/\(on your trust list\)/g)?.length, 1);
   assert.equal(text.match(/\(named with --provider\)/g)?.length, 2);
+});
+
+test("prints an amber or offline verdict in full, and exits with its own code", async (t) => {
+  const { check } = await newReader(t);
+  for (const [flags, ...expected] of [
+    [[], 6, "accepted"],
+    [["--offline"], 7, "unanchored"],
+  ] as const) {
+    const { code, text } = await check(market.certificate("42\n"), "--json", ...flags);
+    assert.deepEqual([code, JSON.parse(text.split("\n")[0] ?? "").verdict], expected);
+  }
+});
+
+test("job rules prints a check that names the requester, or asks for one", async (t) => {
+  const { home, quorate } = await newReader(t);
+  const printRules = async () => (await quorate("job", "rules", "totals")).text;
+  assert.match(await printRules(), /--rules 0x\w+ --requester ACCOUNT\n.*replace ACCOUNT/);
+
+  const key = { name: "main.json", passphrase: "made up", scrypt: { N: 1_024 } };
+  const { address } = await createKeystore(join(home, "keys"), key);
+  assert.match(await printRules(), new RegExp(`--rules 0x\\w+ --requester ${address}\n`));
 });
 
 test("exits with 0 only if every requirement is met", async (t) => {
@@ -168,10 +191,10 @@ test("a hash from before the data existed gives the job a green badge", async (t
 
   for (const name of ["my votes.csv", "in.txt", "may.csv", "april.csv"])
     writeFileSync(path(name), (findProgram("reward-root") as Program).example.text);
-  const flags = ["--badge", badge, "--provider", ...market.providers];
+  const flags = ["--badge", badge, "--requester", market.requester, "--provider", ...market.providers];
   for (const [index, [program, options]] of jobs.entries()) {
     const certificate = market.certificate("1", { prepared: makePackage(await loadPackage(program, options, home)) });
-    await check(certificate, ...flags);
+    assert.equal((await check(certificate, ...flags)).code, 6, program);
     assert.match(readFileSync(badge, "utf8"), /#8a5a00/);
     assert.equal((await check(certificate, ...flags, "--rules", hashes[index])).code, 0, program);
     assert.match(readFileSync(badge, "utf8"), /#1c6b3c/);
@@ -201,7 +224,19 @@ test("a reader checks the published table against an announced filter", async (t
   const pkg = await loadPackage("totals", { data: [file], mapping }, home);
   const certificate = market.certificate("5", { prepared: makePackage(pkg) });
   const compare = async () =>
-    (await check(certificate, "--rules", rules, "--table", file, "--provider", ...market.providers)).text;
+    (
+      await check(
+        certificate,
+        "--rules",
+        rules,
+        "--requester",
+        market.requester,
+        "--table",
+        file,
+        "--provider",
+        ...market.providers,
+      )
+    ).text;
 
   assert.match(
     await compare(),

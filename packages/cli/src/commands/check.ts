@@ -5,6 +5,7 @@ import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
+import { requireGreen } from "../framework/require-green.ts";
 import { findLinkSource } from "../job/link/link-source.ts";
 import {
   type CheckOptions,
@@ -80,6 +81,7 @@ async function check(context: Context, file: string, typed: CheckOptions): Promi
     toCheckJson(certificate, checked, options),
     describeCheck(context, certificate, checked, options),
   );
+  requireGreen(checked.verdict, checked.caveats.length > 0);
 }
 
 /** Reads a certificate from a file or link, or builds the one of a public job. */

@@ -28,6 +28,8 @@ const cases: readonly [ExitCode, unknown][] = [
   [ExitCode.Refused, new FatalError("RECEIPT_STALE", "")],
   [ExitCode.Retryable, new RetryableError("QUERY_PENDING", "")],
   [ExitCode.NoResult, new FatalError("QUERY_EXPIRED", "")],
+  [ExitCode.Amber, new FatalError("VERDICT_AMBER", "")],
+  [ExitCode.Offline, new FatalError("VERDICT_OFFLINE", "")],
   [ExitCode.Interrupted, new Interrupted("")],
   [ExitCode.Unexpected, new TypeError("x is not a function")],
   [ExitCode.Unexpected, "a string"],

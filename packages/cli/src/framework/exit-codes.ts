@@ -14,6 +14,10 @@ export const ExitCode = {
   Refused: 4,
   /** The job or query has no result: it was inconclusive, failed, or was never delivered or answered. */
   NoResult: 5,
+  /** A certificate, link or receipt is amber: it has caveats. */
+  Amber: 6,
+  /** A certificate or receipt passed the offline checks, which a forged one can too. */
+  Offline: 7,
   /** Stopped by Ctrl-C. Anything already started continues without this process. */
   Interrupted: 130,
 } as const;
@@ -76,6 +80,8 @@ export function getExitCode(error: unknown): ExitCode {
   if (!isQuorateError(error)) return ExitCode.Unexpected;
   const { code } = error;
   if (code === "INTERRUPTED") return ExitCode.Interrupted;
+  if (code === "VERDICT_AMBER") return ExitCode.Amber;
+  if (code === "VERDICT_OFFLINE") return ExitCode.Offline;
   if (noResult.has(code)) return ExitCode.NoResult;
   if (usage.has(code) || usagePrefix.test(code)) return ExitCode.Usage;
   return error instanceof RetryableError || retryable.has(code) ? ExitCode.Retryable : ExitCode.Refused;

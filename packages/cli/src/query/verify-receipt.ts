@@ -5,6 +5,7 @@ import { numberToHex } from "viem";
 import { openPublicClient } from "../chain/rpc-clients.ts";
 import { openMarket } from "../directory/market.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
+import { requireGreen } from "../framework/require-green.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
 import { isLocal, type Network } from "../state/config.ts";
@@ -112,6 +113,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     },
     lines,
   );
+  requireGreen(verdict, proofs.hasCaveats(facts));
 }
 
 function requireSignedChallenge(options: VerifyOptions): void {

@@ -12,6 +12,7 @@ import {
   openLink,
 } from "@quorate/sdk/internal/links";
 import { type Context, reloadContext } from "../../framework/context.ts";
+import { requireGreen } from "../../framework/require-green.ts";
 import { parseAddress } from "../../input/units.ts";
 import { oneLine } from "../../output/output.ts";
 import {
@@ -39,7 +40,7 @@ type Verified = {
 };
 type Finding = Verified | { readonly state: "missing" | "foreign" };
 
-/** Succeeds if the link shows a result, and all that it shows are accepted. */
+/** Succeeds if the link shows a result, and every result that it records is green. */
 export async function checkLink(typed: Context, source: LinkSource, options: CheckOptions): Promise<void> {
   const { output, signal } = typed;
   if ((options.rules ?? options.requester ?? options.draw ?? options.offline) !== undefined)
@@ -87,6 +88,10 @@ export async function checkLink(typed: Context, source: LinkSource, options: Che
       : finding,
   );
   output.result({ verdict: "accepted", announcement: toRulesJson(opened.announcement), keptUntil, results }, lines);
+  requireGreen(
+    "accepted",
+    findings.some((finding) => finding.state !== "found" || finding.checked.caveats.length > 0),
+  );
 }
 
 /** The selected network, with the market and endpoints that the reader typed. */

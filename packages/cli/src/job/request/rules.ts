@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, extname } from "node:path";
-import { FatalError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError } from "@quorate/core/internal";
 import { isPattern } from "@quorate/core/internal/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs/internal";
 import { describeVersions } from "@quorate/runtimes/internal";
@@ -58,8 +58,12 @@ export async function showRules(context: Context, program: string, options: Rule
 
   const language = describeLanguage(pkg);
 
+  const requester = draw?.requester ?? findOwnAddress(context);
+  const required =
+    draw === undefined ? `--requester ${requester ?? "ACCOUNT"}` : `--requester ${requester} --not-before TIME`;
+
   const data = dataFiles.length === 0 ? "the data" : `the content of ${dataFiles.join(", ")}`;
-  context.output.result({ rules: hash, dataFiles, runnableData, draw, language }, [
+  context.output.result({ rules: hash, dataFiles, runnableData, draw, requester, language }, [
     hash,
     `It covers everything that can change the result, except ${data}${pkg.isRehearsal ? " and the seed" : ""}.`,
     ...(language === undefined ? [] : [`It requires that the program runs as ${language}.`]),
@@ -71,8 +75,25 @@ export async function showRules(context: Context, program: string, options: Rule
     ...describeTables(ready, options),
     ...(runnableData.length === 0 ? [] : [describeRunnable(runnableData)]),
     "Publish it with this command before the job runs. Readers then check the certificate with",
-    `  quorate check FILE --rules ${hash}${draw === undefined ? "" : " --not-before TIME"}`,
+    `  quorate check FILE --rules ${hash} ${required}`,
+    ...(draw === undefined ? [describeRequester(requester)] : []),
   ]);
+}
+
+/** Computing a hash needs no key. */
+function findOwnAddress(context: Context): Address | undefined {
+  try {
+    return context.address();
+  } catch (error) {
+    if (isQuorateError(error)) return undefined;
+    throw error;
+  }
+}
+
+function describeRequester(requester: Address | undefined): string {
+  return requester === undefined
+    ? "Anyone can run a job with these rules, so replace ACCOUNT with the address that will request yours."
+    : "That's your key's address. If another account will request the job, name that one instead.";
 }
 
 function describeLanguage(pkg: LoadedPackage): string | undefined {

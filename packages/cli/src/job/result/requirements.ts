@@ -57,7 +57,6 @@ export function parseRequirements(options: RequirementOptions): Omit<Certificate
     providers: provider?.map((address) => parseAddress(address, "--provider")),
     origins: readRecipes(options),
   };
-  // A script would mistake exit code 0 for success.
   if (offline === true && Object.values(required).some((value) => value !== undefined))
     throw usage("Requirements such as --rules, --program and --origin need the chain. Leave out --offline.");
   return required;
