@@ -72,7 +72,7 @@ export function apply(market: Market, person: Person, beforeAgreeing?: () => Pro
 
     // Whoever made this phase 1 could forge answers, so the site must approve nobody.
     assert.deepEqual([decision.keyRisk, decision.approved], ["unknown-phase-1", false]);
-    await page.getByText(decision.status === "yes" ? "Yes: income" : "No: it is not true that income").waitFor();
+    await page.getByText(decision.status === "yes" ? "It claims that income" : "It denies that income").waitFor();
     await verifyReceipt(market, person, decision);
     return decision.status;
   });
@@ -110,6 +110,6 @@ async function verifyReceipt({ getParty, accounts }: Market, person: Person, dec
 
   const id = ["--name", person.name, "--birth-date", person.birthDate, "--document", person.documentNumber];
   const required = `--provider ${accounts.get("Harbor")} --expect statement.json ${id.map(shellWord).join(" ")}`;
-  const { verdict, isYes } = JSON.parse(await run(`quorate query verify ${file} ${required} --json`));
-  assert.deepEqual([verdict, isYes], ["accepted", decision.status === "yes"]);
+  const { verdict, isYes } = JSON.parse(await run(`quorate query verify ${file} ${required} --json || test $? = 6`));
+  assert.deepEqual([verdict, isYes], ["untrusted", false]);
 }

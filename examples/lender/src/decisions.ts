@@ -1,10 +1,10 @@
 import { hash } from "node:crypto";
 import type { CheckResult, Store } from "quorate/sdk/node";
 
-/** A yes only counts if its proof can't be forged, or if you accept a testnet's keys. */
+/** `isYes` is false if the proof might be forged, as any on a testnet can be. */
 export function isApproved(result: CheckResult, testKeys = false): boolean {
-  const isTrusted = result.keyRisk === undefined || (testKeys && result.keyRisk === "test-keys");
-  return result.status === "yes" && isTrusted;
+  if (testKeys && result.keyRisk === "test-keys") return result.status === "yes";
+  return result.isYes === true;
 }
 
 /** Stands for your loan system. A result can arrive twice, so this must be safe to repeat. */

@@ -97,7 +97,7 @@ for (const [keyRisk, testKeys, expected] of [
   test(`${expected ? "approves" : "doesn't approve"} a yes with ${keyRisk} if testKeys is ${testKeys}`, async (t) => {
     const { mock, link, getDecision } = await apply(t, testPeople.above, mockChecks(), testKeys);
     const { finishCheck } = mock;
-    t.mock.method(mock, "finishCheck", async (id: string) => ({ ...(await finishCheck(id)), keyRisk }));
+    t.mock.method(mock, "finishCheck", async (id: string) => ({ ...(await finishCheck(id)), isYes: false, keyRisk }));
     mock.visit(link, "above");
 
     assert.equal((await getDecision()).approved, expected);

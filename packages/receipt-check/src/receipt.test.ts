@@ -174,3 +174,9 @@ test("beyond a local chain, a receipt's risk is that of the key that verified it
   );
   assert.equal(facts.keyRisk, "unknown-origin");
 });
+
+test("a receipt can't escape its key risk by claiming a local chain", async () => {
+  await assertCode(verify({ chainId: 10 }), "RECEIPT_MARKET");
+  // Without a network, the command line takes the chain from the receipt, and only the endpoints from its user.
+  await assertCode(verify(onChain({ eth_chainId: "0xa" })), "NODE_OF_OTHER_CHAIN");
+});

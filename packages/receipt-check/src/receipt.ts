@@ -213,7 +213,11 @@ export async function verifyReceipt(
 
   const askerPresent = parameters.challenge !== undefined;
   const chain = root === undefined ? "not-asked" : "confirmed";
-  const facts = listFacts(receipt, accepts, { answer, chain, ...(keyRisk && { keyRisk }) });
+  const facts = listFacts(receipt, accepts, {
+    answer,
+    chain,
+    ...(keyRisk && { keyRisk, acceptsTestKeys: parameters.testKeys }),
+  });
   const { verdict, isYes } = judgeReceipt(facts);
   const verified = {
     ok: accepts.missing.length === 0,
@@ -235,7 +239,7 @@ export async function verifyReceipt(
 function listFacts(
   receipt: Receipt,
   { statement, person, missing }: CheckedAccepts,
-  found: Pick<ValidFacts, "answer" | "chain" | "keyRisk">,
+  found: Pick<ValidFacts, "answer" | "chain" | "keyRisk" | "acceptsTestKeys">,
 ): ValidFacts {
   const getExpectation = (name: "statement" | "person", value: unknown): "expected" | "open" | "any" => {
     if (value !== undefined) return "expected";

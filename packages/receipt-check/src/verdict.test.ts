@@ -5,7 +5,7 @@ import { type AcceptedReceipts, type CheckReceiptOptions, checkReceipt, type Jud
 import { type MockReceiptParameters, mockQueryMarket } from "./mock/index.ts";
 import { personOf } from "./person.ts";
 import { parseReceipt, verifyReceipt } from "./receipt.ts";
-import { judgeReceipt, type ValidFacts } from "./verdict.ts";
+import { hasCaveats, judgeReceipt, type ValidFacts } from "./verdict.ts";
 import { parseVerificationKeys } from "./verifiers.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
@@ -56,6 +56,24 @@ test("each sentence appears exactly when its condition holds, and what isn't kno
     assert.equal(isYes, isAccepted(facts) && facts.answer, label);
     for (const [words, holds] of conditions)
       assert.equal(words.test(`${sentence}\n${answerSentence}`), holds(facts), `${words} for ${label}`);
+  }
+});
+
+test("keys that might be forged give no yes, unless they're test keys and the reader accepts those", () => {
+  const [good = assert.fail()] = allFacts;
+  const risks = ["test-keys", "development-phase-1", "one-contributor", "unknown-phase-1", "unknown-origin"] as const;
+
+  for (const keyRisk of risks) {
+    for (const acceptsTestKeys of [true, false, undefined]) {
+      const facts = { ...good, keyRisk, acceptsTestKeys };
+      const { verdict, isYes, answerSentence } = judgeReceipt(facts, "X");
+      assert.deepEqual(
+        [verdict, isYes, answerSentence, hasCaveats(facts)],
+        keyRisk === "test-keys" && acceptsTestKeys
+          ? ["accepted", true, "Yes: X.", false]
+          : ["untrusted", false, "It claims that X.", true],
+      );
+    }
   }
 });
 

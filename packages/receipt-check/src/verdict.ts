@@ -4,8 +4,8 @@ import { refusalWords } from "./words.ts";
 
 /**
  * The result of a check. `accepted`: it meets all criteria. `untrusted`: valid, but from a data provider that you don't
- * trust. `unspecified`: valid, but no statement or person was specified. `unanchored`: valid as far as can be checked
- * offline. `unknown`: the chain gave no reliable response. `refused`: a check failed.
+ * trust, or with unsafe keys. `unspecified`: valid, but no statement or person was specified. `unanchored`: valid as
+ * far as can be checked offline. `unknown`: the chain gave no reliable response. `refused`: a check failed.
  */
 export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchored" | "unknown" | "refused";
 
@@ -40,6 +40,8 @@ export type ReceiptFacts =
       readonly hasIdDetails: boolean;
       /** Set if its proof might be forged. */
       readonly keyRisk?: KeyRisk | undefined;
+      /** Whether the reader accepts test keys. That covers no other risk. */
+      readonly acceptsTestKeys?: boolean | undefined;
     };
 
 /** What a checker may say about a receipt. */
@@ -117,14 +119,21 @@ function withoutAnswer(verdict: CheckVerdict, sentence: string): ReceiptJudgment
   return { verdict, isYes: false, answer: undefined, sentence, answerSentence: undefined };
 }
 
-function classify({ chain, isProviderTrusted, question, person }: ValidFacts): CheckVerdict {
+function hasUnacceptedKeys({ keyRisk, acceptsTestKeys }: ValidFacts): boolean {
+  return keyRisk !== undefined && !(keyRisk === "test-keys" && acceptsTestKeys);
+}
+
+function classify(facts: ValidFacts): CheckVerdict {
+  const { chain, isProviderTrusted, question, person } = facts;
   if (chain === "not-asked") return "unanchored";
-  if (!isProviderTrusted) return "untrusted";
+  if (!isProviderTrusted || hasUnacceptedKeys(facts)) return "untrusted";
   return question === "open" || person === "open" ? "unspecified" : "accepted";
 }
 
-function listUnknowns({ chain, isProviderTrusted, question, person, hasIdDetails }: ValidFacts): readonly string[] {
+function listUnknowns(facts: ValidFacts): readonly string[] {
+  const { chain, isProviderTrusted, question, person, hasIdDetails } = facts;
   const unknowns: string[] = [];
+  if (hasUnacceptedKeys(facts)) unknowns.push("it might be forged");
   // Without the chain, anyone can prove anything about records of their own, and name any data provider.
   if (chain === "not-asked") unknowns.push("the chain wasn't asked whether the data provider gave this answer");
   if (chain === "one-endpoint") unknowns.push("only one connection to the chain confirmed it");

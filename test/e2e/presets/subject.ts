@@ -41,9 +41,9 @@ export async function replaceAndRecoverKey({
   const { records } = await runJson(desktop, "subject record");
   assert.deepEqual([records[0].state, records[0].values], ["published", { income: "950 EUR" }]);
 
-  const [{ status, keyRisk, accepts }] = await Promise.all([
+  const [{ status, isYes, keyRisk, accepts }] = await Promise.all([
     runJson(lender, "query check loan --yes"),
     askWithTestKeys(laptop, desktop, { url, provider: employer.address, idDocument: ID_DOCUMENT }),
   ]);
-  assert.deepEqual([status, keyRisk, accepts.testKeys], ["yes", "test-keys", undefined]);
+  assert.deepEqual([status, isYes, keyRisk, accepts.testKeys], ["yes", false, "test-keys", undefined]);
 }

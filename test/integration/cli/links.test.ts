@@ -119,7 +119,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     );
 
     assert.equal((await ok(run, user)).jobId, jobId);
-    const { results, keptUntil } = (await notGreen(["check", link, "--again", "--table", ballots], reader)) as Checked;
+    const { results, keptUntil } = (await ok(["check", link, "--again", "--table", ballots], reader)) as Checked;
     assert.deepEqual(
       [results.map((each) => [each.verdict, each.jobId]), toDays(keptUntil)],
       [[["accepted", jobId]], 365],

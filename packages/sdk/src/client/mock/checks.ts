@@ -113,7 +113,7 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
         person: `${personOf(identityDocument)}` as const,
       };
       const receipt = market.receipt({ statement, papers: identityDocument, kind: status });
-      check.reply = { ...result, status, receipt, accepts };
+      check.reply = { ...result, status, isYes: status === "yes", receipt, accepts };
     } else {
       check.reply = { ...result, status };
     }

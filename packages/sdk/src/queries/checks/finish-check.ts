@@ -111,6 +111,7 @@ async function buyAnswer(
   return {
     ...check,
     status: answer ? "yes" : "no",
+    isYes: answer && keyRisk === undefined,
     receipt: receiptToJson(receipt) as JsonObject,
     accepts: toAccepts(client, receipt),
     ...(keyRisk && { keyRisk, keyWarning }),

@@ -86,6 +86,8 @@ export type CheckResult = StartedCheck & {
 } & (
     | {
         readonly status: "yes" | "no";
+        /** A yes without a `keyRisk`: the one thing to act on. */
+        readonly isYes: boolean;
         readonly receipt: JsonObject;
         readonly accepts: CheckAccepts;
         /** Set if the proof might be forged, as with test keys. */
@@ -95,6 +97,7 @@ export type CheckResult = StartedCheck & {
       }
     | {
         readonly status: "pending" | "declined" | "expired" | "unanswered";
+        readonly isYes?: undefined;
         readonly receipt?: undefined;
         readonly accepts?: undefined;
         readonly keyRisk?: undefined;

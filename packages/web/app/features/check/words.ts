@@ -11,9 +11,11 @@ export type Headline = ReceiptJudgment & { readonly tone: "good" | "info" | "war
 /** The verdict on a checked receipt, given the ID details that are typed now. */
 export function getHeadline({ facts, statement }: Pick<JudgedReceipt, "facts" | "statement">, whose: Whose): Headline {
   const judged = judgeReceipt(withPerson(facts, whose), statement);
+  const isForgeable = "keyRisk" in facts && ["accepted", "untrusted"].includes(judged.verdict);
+  if (isForgeable) return { ...judged, tone: "warn", advice: "Don't base a real decision on it." };
+
   switch (judged.verdict) {
     case "accepted":
-      if ("keyRisk" in facts) return { ...judged, tone: "warn", advice: "Don't base a real decision on it." };
       // Green says yes at a glance.
       return { ...judged, tone: judged.isYes ? "good" : "info", advice: "Check that this is the question you meant." };
     case "untrusted":
