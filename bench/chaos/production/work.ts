@@ -126,7 +126,7 @@ export async function certifyJobs({ market }: Rehearsal): Promise<readonly strin
 
   const files: string[] = [];
   for (const { jobId } of jobs) {
-    await requester.run(`job certify ${jobId} --show everything --evidence --out ${jobId}.json`);
+    await requester.run(`job certify ${jobId} --show everything --out ${jobId}.json`);
     files.push(`${jobId}.json`);
   }
   await checkCertificates(market, files, "--again");

@@ -27,7 +27,8 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
     if ((await certificates.get(jobId)) !== undefined) return;
 
     // It shows the program and its result, but not the data.
-    const certificate = await quorate.certify(jobId, { shows: "program", evidence: true });
+    const certificate = await quorate.certify(jobId, { shows: "program" });
+    if (certificate.evidence === undefined) console.warn(`Job ${jobId}'s certificate has no evidence of who agreed.`);
     await certificates.put(jobId, encodeCertificate(certificate));
   }
 

@@ -132,7 +132,12 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
   }
 
   async function certifyJob({ jobId, shows }: z.infer<typeof certifyInput>, signal: AbortSignal): Promise<object> {
-    return { certificate: encodeCertificate(await quorate.certify(jobId as Hex, { shows, evidence: true, signal })) };
+    const certificate = await quorate.certify(jobId as Hex, { shows, signal });
+    const warning =
+      certificate.evidence === undefined
+        ? "It has no evidence, so readers can only tell who agreed while their RPC endpoints keep the job's logs."
+        : undefined;
+    return { certificate: encodeCertificate(certificate), warning };
   }
 
   async function check(

@@ -43,7 +43,6 @@ export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { type SettledOutput, settleOutputs } from "./jobs/settle-outputs.ts";
 export { describeShortage } from "./jobs/steps/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./jobs/steps/offers/newest-offers.ts";
-export { certifyLasting } from "./jobs/steps/results/certify-lasting.ts";
 export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./jobs/steps/results/saved-evidence.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";

@@ -412,7 +412,7 @@ test("writes only the result to a file or to standard output", async () => {
 test("a third party without a key or state checks a certificate and reruns the program", async () => {
   const { user, jobId } = await settledJob();
   const file = join(files, "median.json");
-  await ok(["job", "certify", jobId, "--show", "everything", "--evidence", "--out", file], user);
+  await ok(["job", "certify", jobId, "--show", "everything", "--out", file], user);
   assert.equal(JSON.parse(readFileSync(file, "utf8")).version, 3);
   const stranger = { home: newHome().home };
   await fails(["check", file], { code: "CONFIG_NO_NETWORK", exit: 2 }, stranger);

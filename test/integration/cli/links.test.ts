@@ -139,7 +139,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.equal(stderr.match(/can reveal how someone voted/g)?.length, 1);
 
     const checked = await quorate(["check", link, "--table", more], reader);
-    assert.equal(checked.code, 6, checked.stderr);
+    assert.equal(checked.code, 0, checked.stderr);
     assert.match(
       checked.stdout.toString(),
       /Result 1 of 2\n> [\s\S]*Result 2 of 2\n> .*Bo[\s\S]*data of result 2 of 2/,
@@ -200,7 +200,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     setRelays(reader, [empty.url]);
     await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
     assert.equal(toDays(((await ok(["job", "announce", file], reader)) as Announced).keptUntil), 365);
-    assert.equal(((await notGreen(["check", link], reader)) as Checked).results.length, 2);
+    assert.equal(((await ok(["check", link], reader)) as Checked).results.length, 2);
 
     await ok(["relay", "remove-link", link], reader);
     await empty.stop();
@@ -208,7 +208,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
     const refused = await fails(["job", "announce", file], { code: "RELAY_PUBLISH_FAILED", exit: 4 }, reader);
     assert.match(refused.message, /operator has removed the link/);
-    assert.equal(((await notGreen(["check", file], reader)) as Checked).results.length, 2);
+    assert.equal(((await ok(["check", file], reader)) as Checked).results.length, 2);
   });
 });
 

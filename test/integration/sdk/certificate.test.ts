@@ -155,7 +155,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   test("a link holds the certificate, short enough for a QR code", async () => {
-    const { package: _, ...resultOnly } = everything;
+    const { package: _, evidence, ...resultOnly } = everything;
     const link = `https://app.example/#/certificate/${certificateLinkPart(resultOnly)}`;
     assert.ok(link.length < 1_000, `${link.length}`);
     assert.deepEqual(parseCertificate(link), resultOnly);
@@ -212,7 +212,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   test("an owner can't hide participants by naming other blocks, even on an endpoint without range queries", async () => {
-    const { blocks } = everything;
+    const { blocks, evidence, ...rest } = everything;
     const honest = await check(everything);
     const narrow = clientWithProxy((args, send) => {
       const [{ fromBlock, toBlock } = {}] = (args.params ?? []) as { fromBlock?: Hex; toBlock?: Hex }[];
@@ -220,7 +220,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     }, 0);
     for (const wrong of [{ opened: 1 }, { settled: 1 }, { settled: 1e9 }, another.blocks]) {
       for (const options of [{}, { client: narrow }]) {
-        const { sentence, settlement } = await check({ ...everything, blocks: { ...blocks, ...wrong } }, options);
+        const { sentence, settlement } = await check({ ...rest, blocks: { ...blocks, ...wrong } }, options);
         assert.deepEqual([sentence, settlement?.providers], [honest.sentence, honest.settlement?.providers]);
       }
     }
@@ -312,11 +312,16 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const { settlement } = await check(another);
     const accepts = { ...chain.domain, providers: providers.map(({ address }) => address) };
 
+    node.change({ missing: ["eth_getBlockReceipts", "eth_getTransactionReceipt"] });
+    const { evidence, ...withoutEvidence } = another;
+    assert.deepEqual(await open().certify(publicJob, { shows: "everything" }), withoutEvidence);
+    node.change({});
+
     const saver = open();
     await saver.fetchResult(publicJob);
     await waitForEvidence(undefined);
     node.change({ missing: ["eth_getBlockReceipts"] });
-    const late = await open().certify(publicJob, { evidence: true });
+    const late = await open().certify(publicJob);
     await chain.test.mine({ blocks: 100, interval: 3_600 });
 
     const pruned: readonly NodeRules[] = [{ keepsLogs: 10 }, { keepsLogs: 10, prunesSilently: true }];
@@ -330,7 +335,9 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
       assert.deepEqual([lasting.verdict, lasting.settlement?.providers?.length], ["accepted", 3]);
       assert.equal(lasting.settlement?.settledAt, settlement?.settledAt);
 
-      assert.equal((await check(another, { accepts, rpc: [node.url] })).verdict, "unknown");
+      const bare = await open().certify(publicJob);
+      assert.equal(bare.evidence, undefined);
+      assert.equal((await check(bare, { accepts, rpc: [node.url] })).verdict, "unknown");
     }
 
     // Without evidence or logs, a certificate can still be made for readers who have the logs.

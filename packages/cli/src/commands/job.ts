@@ -11,7 +11,7 @@ const runs = () => import("../job/run/run.ts");
 
 const EVIDENCE = [
   "--evidence",
-  "add proof of who agreed and when, which lasts after RPC endpoints drop their old logs",
+  "fail if the proof of who agreed and when can't be had (default: warn, and leave it out)",
 ] as const;
 const WAIT = ["--wait <duration>", "how long to wait for offers (default: 2m, or more on a slow chain)"] as const;
 const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;

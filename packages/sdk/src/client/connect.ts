@@ -35,7 +35,7 @@ export type Connection = JobCalls &
     readonly token: Token | undefined;
     /** Formats base units for display, such as `12.5 USDC`. */
     formatAmount(amount: bigint): string;
-    /** Makes a certificate of a job's result, which anyone can check. */
+    /** Makes a certificate of a job's result, which anyone can check. It has `evidence` unless none can be had. */
     certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
   };
 

@@ -20,7 +20,6 @@ import {
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { untilMined } from "../chain/sending/until-mined.ts";
 import type { Requester } from "../jobs/steps/index.ts";
-import { certifyLasting } from "../jobs/steps/results/certify-lasting.ts";
 import { canShowBallots } from "../programs/tables/sort-ballots.ts";
 import { showsData } from "../verify/check-link.ts";
 import { compareRules, hasAnnouncedName } from "../verify/compare/announced-rules.ts";
@@ -167,7 +166,7 @@ async function sealCertificate(
   { jobId, showsData, signal }: PublishResultParameters,
 ): Promise<SealedResult> {
   for (const shows of showsData ? (["everything", "program"] as const) : (["program"] as const)) {
-    const certificate = await certifyLasting(requester, jobId, { shows, ...(signal && { signal }) });
+    const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
     const pkg = await requireRules(announcement, certificate);
     if (shows === "everything" && announcement.program.name === "stv" && !canShowBallots(pkg)) continue;
 

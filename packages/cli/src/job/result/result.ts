@@ -78,9 +78,14 @@ export type CertifyOptions = Pick<OutOptions, "out"> & {
   readonly evidence?: boolean;
 };
 
-/** For whoever makes certificates without `--evidence`. */
-export const NO_EVIDENCE_NOTE =
-  "Readers can only tell who agreed while their RPC endpoints keep old logs. To make that last, add --evidence.";
+/** Tells whoever makes a certificate if it lacks evidence. */
+export function warnOfMissingEvidence({ output }: Context, { evidence }: Certificate): void {
+  if (evidence !== undefined) return;
+  output.warn(
+    "This certificate has no evidence, so readers can only tell who agreed while their RPC endpoints keep the job's " +
+      "logs. To see why, certify the job again with --evidence.",
+  );
+}
 
 /**
  * Writes a certificate for a job's result.
@@ -111,7 +116,7 @@ export async function certify(
   const warning = shows !== "result" && findDisclosureWarning(await requester.fetchPackage(jobId, { signal }), shows);
   if (warning) output.warn(warning);
 
-  if (!evidence) output.step(NO_EVIDENCE_NOTE);
+  warnOfMissingEvidence(context, certificate);
 
   const { network } = context.network();
   if (out === undefined) {

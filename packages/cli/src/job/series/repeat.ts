@@ -19,7 +19,7 @@ import { pinProgram } from "../request/pin-program.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
 import { requireNoInputIn, toInputs } from "../result/inputs.ts";
-import { type CertifyOptions, howToCheck, NO_EVIDENCE_NOTE, parseShows } from "../result/result.ts";
+import { type CertifyOptions, howToCheck, parseShows, warnOfMissingEvidence } from "../result/result.ts";
 import { describeCost } from "../run/progress.ts";
 import { advise, getRunOptions } from "../run/run.ts";
 import { PERIOD, parseFileOption, requireFolder, resolveFiles } from "./period-files.ts";
@@ -56,7 +56,6 @@ export async function repeat(context: Context, program: string, options: RepeatO
     );
   else if (options.show === undefined && findProgram(program) !== undefined)
     output.step("Readers can't tell that a ready program made these results. To let them, add --show program.");
-  if (!options.evidence) output.step(NO_EVIDENCE_NOTE);
 
   listFiles(options).forEach(requireFolder);
   const folder = resolve(options.publish);
@@ -106,12 +105,17 @@ export async function repeat(context: Context, program: string, options: RepeatO
     const call = getRunOptions(context, token, options, "open");
     await offerTrust(context, options);
     const quorate = await connectForJobs(context, token);
+    const site = publishSeries(folder, series, now, howToCheck(network, "FILE"));
     const { done } = await quorate
       .runSeries(
         { id: folder, every, budget, shows, evidence: options.evidence, getJob },
         {
           ...call,
-          ...publishSeries(folder, series, now, howToCheck(network, "FILE")),
+          store: site.store,
+          onCertificate(period, certificate, checked) {
+            warnOfMissingEvidence(context, certificate);
+            return site.onCertificate(period, certificate, checked);
+          },
           onEvent(event) {
             if (event.type === "periodDone") output.step(`${event.period}: computed for ${describeCost(event, token)}`);
             else if (event.type === "periodFailed")

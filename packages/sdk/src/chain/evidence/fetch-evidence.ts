@@ -63,7 +63,7 @@ export function evidenceUnavailable(jobId: Hex, cause?: unknown): RetryableError
   return new RetryableError(
     "EVIDENCE_UNAVAILABLE",
     `The evidence of job ${jobId} isn't saved here, and your RPC endpoint didn't serve its transaction receipts. ` +
-      "It may have dropped them. Certify the job with an endpoint that keeps all history, or without evidence.",
+      "It may have dropped them. Certify the job with an endpoint that keeps all history, or without insisting on evidence.",
     { cause, details: { jobId } },
   );
 }
@@ -71,7 +71,7 @@ export function evidenceUnavailable(jobId: Hex, cause?: unknown): RetryableError
 function unsupported(reason: string): FatalError {
   return new FatalError(
     "EVIDENCE_UNSUPPORTED",
-    `${reason} Certify the job without evidence. Its readers then need an RPC endpoint that keeps old logs.`,
+    `${reason} Certify the job without insisting on evidence. Its readers then need an RPC endpoint that keeps old logs.`,
   );
 }
 

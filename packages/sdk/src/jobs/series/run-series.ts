@@ -36,7 +36,7 @@ export type SeriesParameters = {
   readonly budget: bigint;
   /** What certificates show. Default `result`. */
   readonly shows?: CertificateShows | undefined;
-  /** Whether certificates carry evidence, which makes them last. Default false. */
+  /** Insists on evidence: a period isn't done until its certificate has it. */
   readonly evidence?: boolean | undefined;
   /** Returns a period's job, or undefined if it has no data. It's only called when a new job is needed. */
   readonly getJob: (period: string, budgetLeft: bigint) => Promise<Omit<RunParameters, "id"> | undefined>;

@@ -7,15 +7,15 @@ import {
   readSharedFile,
 } from "@quorate/core/internal";
 import { getAddress, type Hex, hexToBytes } from "viem";
-import type { JobBlocks, JobEvidence } from "../../../chain/evidence/evidence.ts";
 import { evidenceUnavailable } from "../../../chain/evidence/fetch-evidence.ts";
+import { limitSignal } from "../../../common/limit-signal.ts";
 import {
   type Certificate,
   type CertificateShows,
   parseCertificateTitle,
   type ShownPackage,
 } from "../../../verify/parse/certificate.ts";
-import type { RequesterContext } from "../context.ts";
+import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
 import { fetchRecordPackage, packageGone } from "./fetch-package.ts";
@@ -26,6 +26,9 @@ import { fetchAndSaveEvidence, readSavedEvidence, waitForEvidence } from "./save
 // Loaded on demand, because it imports every ready program.
 const loadShowPackage = () => import("./show-package.ts");
 
+/** How long a certificate waits for its blocks' receipts, unless the caller insists on evidence. */
+const EVIDENCE_TIMEOUT_MS = 15_000;
+
 /** Options of `Requester.certify`. */
 export type CertifyOptions = {
   /** Anything that isn't shown stays secret. Default `result`. */
@@ -33,8 +36,8 @@ export type CertifyOptions = {
   /** One line of up to 100 characters. Checkers show it as unchecked text. */
   readonly title?: string | undefined;
   /**
-   * Makes the certificate last: readers learn who agreed and when, even after their RPC endpoints have dropped the
-   * job's events. Default false.
+   * Insists on evidence: if none can be had, the call fails. Otherwise it returns a certificate without `evidence`,
+   * whose readers only learn who agreed and when while their RPC endpoints keep the job's events.
    */
   readonly evidence?: boolean | undefined;
   readonly signal?: AbortSignal;
@@ -56,9 +59,7 @@ export async function certifyJob(
   const record = await requireRecord(context, jobId);
   const { bytes } = await fetchResult(context, jobId, { ...(signal && { signal }), needsFinality: true });
 
-  const history = evidence
-    ? await getEvidence(context, record, signal)
-    : { blocks: await getBlocks(context, record, signal) };
+  const history = await getHistory(context, record, evidence, signal);
 
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
@@ -74,37 +75,33 @@ export async function certifyJob(
   };
 }
 
-async function getEvidence(
+/** The job's blocks, with their evidence wherever it can be had. */
+async function getHistory(
   context: RequesterContext,
   record: JobRecord,
+  needsEvidence: boolean,
   signal: AbortSignal | undefined,
-): Promise<JobEvidence> {
-  const { jobId } = record;
+): Promise<Pick<Certificate, "blocks" | "evidence">> {
+  const { jobId, createdAtBlock } = record;
   await waitForEvidence(signal, jobId);
   const saved = await readSavedEvidence(context, jobId);
   if (saved !== undefined) return { blocks: saved.blocks, evidence: saved.evidence };
 
-  const blocks = await findJobBlocks(context, record, { signal }).catch((cause: unknown) => {
-    signal?.throwIfAborted();
-    throw isQuorateError(cause, "NODE_UNREACHABLE") ? cause : evidenceUnavailable(jobId, cause);
-  });
-  return await fetchAndSaveEvidence(context, jobId, blocks, signal);
-}
-
-async function getBlocks(
-  context: RequesterContext,
-  record: JobRecord,
-  signal: AbortSignal | undefined,
-): Promise<JobBlocks> {
-  const saved = await readSavedEvidence(context, record.jobId);
-  if (saved !== undefined) return saved.blocks;
-
+  // If the endpoint has pruned the events, these stay as hints, from which a reader's endpoint can search.
+  let blocks = { opened: createdAtBlock, settled: createdAtBlock };
   try {
-    return await findJobBlocks(context, record, { signal });
+    blocks = await findJobBlocks(context, record, { signal });
+    const limited = needsEvidence ? signal : limitSignal(signal, EVIDENCE_TIMEOUT_MS);
+    return await fetchAndSaveEvidence(context, jobId, blocks, limited);
   } catch (error) {
-    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
-    // The endpoint has pruned the events. These are only hints, from which a reader's endpoint can search.
-    return { opened: record.createdAtBlock, settled: record.createdAtBlock };
+    signal?.throwIfAborted();
+    if (isQuorateError(error, "NODE_UNREACHABLE")) throw error;
+
+    const isExplained = isQuorateError(error) && error.code.startsWith("EVIDENCE_");
+    if (needsEvidence) throw isExplained ? error : evidenceUnavailable(jobId, error);
+
+    context.logger.warn("certificate.no-evidence", { jobId, ...explain(error) });
+    return { blocks };
   }
 }
 

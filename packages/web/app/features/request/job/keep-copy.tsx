@@ -1,5 +1,4 @@
 import { encodeCertificate } from "@quorate/sdk";
-import { certifyLasting } from "@quorate/sdk/internal";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
 import { useRequester } from "../../../connection/index.ts";
@@ -16,7 +15,7 @@ export function KeepCopy({ jobId }: { readonly jobId: Hex }): ReactNode {
   const [lacksEvidence, setLacksEvidence] = useState(false);
 
   const save = async (): Promise<void> => {
-    const certificate = await certifyLasting(requester, jobId, { shows: "everything" });
+    const certificate = await requester.certify(jobId, { shows: "everything" });
     setLacksEvidence(certificate.evidence === undefined);
     saveText(`certificate-${jobId.slice(2, 10)}-with-data.json`, encodeCertificate(certificate));
   };

@@ -1,5 +1,4 @@
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
-import { certifyLasting } from "@quorate/sdk/internal";
 import {
   type IdentifiedProgram,
   MAX_CERTIFICATE_TITLE,
@@ -79,7 +78,7 @@ export default function ShareDialog({
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
     async queryFn({ signal }) {
-      const untitled = await certifyLasting(requester, jobId, { shows: shows ?? "result", signal });
+      const untitled = await requester.certify(jobId, { shows: shows ?? "result", signal });
       // Measured once, since compressing large data on each keystroke would freeze the page.
       return { untitled, fitsLink: fitLink(untitled, MAX_LINK_LENGTH) !== undefined };
     },
