@@ -80,6 +80,10 @@ const SHARED_PARTS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     bltNames: "(lines: readonly string[], candidates: number) => readonly string[]",
     numberedNames: "(lines: readonly string[], pattern: RegExp) => readonly string[]",
   },
+  "stream-lines": {
+    findDialect: "(file: string, bytes: Uint8Array) => { separator: string; declaration: string }",
+    forEachLine: "(source: object, visit: (cells: string[], line: number) => boolean) => void",
+  },
   election: {
     MARKS: 'Readonly<Record<"other" | "blank" | "equal" | "skipped", string>>',
     readElection: "(settings: Readonly<Record<string, string>>) => object | string",
@@ -87,10 +91,14 @@ const SHARED_PARTS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     createChoiceReader: "(candidates: readonly string[]) => (cell: string) => string",
   },
 };
-const NAME_RULE = 'import { part as nameRule } from "./name-rule.ts";\nconst { nameKey } = nameRule;\n';
+/** What a part expects the rest of its program to define. */
+const PRELUDES: Readonly<Record<string, string>> = {
+  election: 'import { part as nameRule } from "./name-rule.ts";\nconst { nameKey } = nameRule;\n',
+  "stream-lines": "function fail(message) {\n  throw new SyntaxError(message);\n}\n",
+};
 for (const [part, functions] of Object.entries(SHARED_PARTS)) {
   const type = Object.entries(functions).map(([name, signature]) => `${name}: ${signature}`);
-  const text = (part === "election" ? NAME_RULE : "") + readPart(part);
+  const text = (PRELUDES[part] ?? "") + readPart(part);
   const exported = `export const part: { ${type.join("; ")} } = { ${Object.keys(functions).join(", ")} };\n`;
   writeFileSync(new URL(`${part}.ts`, generated), `// @ts-nocheck\n${banner}${text}${exported}`);
 }

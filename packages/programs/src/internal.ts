@@ -12,3 +12,4 @@ export { getRewardTree } from "./reward-trees.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { getSettingName } from "./setting-aliases.ts";
 export { findSettingWarnings } from "./setting-warnings.ts";
+export { type ProgramLine, splitLines } from "./split-lines.ts";
