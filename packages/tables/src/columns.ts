@@ -1,3 +1,4 @@
+import type { ProgramColumn } from "@quorate/programs/internal";
 import type { Table } from "./types.ts";
 
 /** Maps each of a program's columns to a column of the table. */
@@ -29,4 +30,10 @@ function words(text: string): string {
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]+/gu, " ")
     .trim()} `;
+}
+
+/** The column that a program reads under a heading in lowercase, which may be one of a numbered series. */
+export function findColumn(columns: readonly ProgramColumn[], name: string): ProgramColumn | undefined {
+  const rank = /^[1-9]\d*$/.test(name) ? Number(name) : Number.NaN;
+  return columns.find((column) => column.name === name) ?? columns.findLast(({ seriesUpTo = 0 }) => rank <= seriesUpTo);
 }

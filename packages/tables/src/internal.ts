@@ -2,7 +2,7 @@
 
 export { type Answers, type AnyDoubt, toFlag, withAnswer } from "./answers.ts";
 export { proposeCandidates } from "./ballots/propose-ballots.ts";
-export type { ColumnChoice } from "./columns.ts";
+export { type ColumnChoice, findColumn } from "./columns.ts";
 export * from "./index.ts";
 export { isSameColumn } from "./internal/cells/cell-shapes.ts";
 export { type DateOrder, dateReadings, hasDots } from "./internal/cells/dates.ts";
@@ -20,13 +20,15 @@ export { createRowFilter, toRowFilter } from "./mapping/row-filter.ts";
 export { checkSavedAnswers } from "./mapping/saved-answers.ts";
 export type { LineFilter, RowFilter, RowFilters, TableMapping } from "./mapping/types.ts";
 export { toFileLines } from "./moved-lines.ts";
+export { readNameLists, tidyName } from "./name-lists.ts";
 export { inspectTable, type OpenTable } from "./open-table.ts";
 export { canChooseColumn, expectTable, neededColumns, prepareTable } from "./prepare-table.ts";
 export type { PreparedTable, PrepareOptions } from "./prepare-types.ts";
 export { splitJsonArray, splitJsonObject, toJsonCell } from "./printed-json.ts";
+export { type ProgramHeading, readProgramHeading, readProgramRows } from "./program-table.ts";
 export { type Cells, interpretCells, readCells } from "./read-table.ts";
 export { describeGuessedLines } from "./report.ts";
 export { selectColumns } from "./select-columns.ts";
 export { requireTableSize } from "./table-size.ts";
 export type { DecidingOption, Doubt, InterpretedTable, LeftOut, TableDoubt } from "./types.ts";
-export { writeForSpreadsheets, writeTable } from "./write-table.ts";
+export { COPY_FORMAT, writeForSpreadsheets, writeTable } from "./write-table.ts";

@@ -107,7 +107,12 @@ function refill<T>(list: T[], items: readonly T[]): void {
   for (const item of items) list.push(item);
 }
 
-async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
+/**
+ * Opens a file as rows of cells, without looking for a heading.
+ *
+ * @throws TableProblem
+ */
+export async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
   const start = await readStart(bytes);
   const isByVoters = options.expected?.isByVoters === true;
   if (isByVoters && options.header === 0)

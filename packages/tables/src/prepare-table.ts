@@ -7,7 +7,7 @@ import {
   totalLineAsData,
 } from "@quorate/programs/internal";
 import { prepareBallots } from "./ballots/prepare-ballots.ts";
-import { type ColumnChoice, sentColumns } from "./columns.ts";
+import { type ColumnChoice, findColumn, sentColumns } from "./columns.ts";
 import { wantedShape } from "./internal/columns/choose-columns.ts";
 import { markCurrencies } from "./internal/columns/currency-groups.ts";
 import type { Derived } from "./internal/columns/derived-columns.ts";
@@ -28,6 +28,7 @@ import { selectRows } from "./mapping/select-rows.ts";
 import type { RowFilters, TableMapping } from "./mapping/types.ts";
 import { listMovedLines } from "./moved-lines.ts";
 import type { PreparedTable, PrepareOptions, TableProgram } from "./prepare-types.ts";
+import { isPlainCsv, isReadAlike } from "./program-table.ts";
 import type { Cells } from "./read-table.ts";
 import { createReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
@@ -175,7 +176,9 @@ function applyMapping(
   ];
 
   const isWhole = dropped.length === 0 && counted.rows.length === original.rows.length && derived.sources.length === 0;
-  const isReadable = isWhole && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
+  const hasOwnCells = isWhole && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
+  const isPlain = hasOwnCells && isPlainCsv(original);
+  const isReadable = isPlain && isReadAlike(original, program, needed, used);
   const isCopy = (options.alwaysCopy === true || !isReadable) && used.length > 0;
 
   const report = createReport(
@@ -194,6 +197,7 @@ function applyMapping(
       bytes: isCopy ? writeCopy(markCurrencies(program, used, values), values) : original.bytes,
       isCopy,
       isReadable,
+      ...(isPlain && !isReadable && { isMisread: true }),
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
       report: {
         ...report,
@@ -317,11 +321,6 @@ function noSuchColumn(owner: string | undefined, column: string, columns: readon
 
 function quoteAll(names: readonly string[]): string {
   return names.map((name) => `"${name}"`).join(", ");
-}
-
-function findColumn(columns: readonly ProgramColumn[], name: string): ProgramColumn | undefined {
-  const rank = /^[1-9]\d*$/.test(name) ? Number(name) : Number.NaN;
-  return columns.find((column) => column.name === name) ?? columns.findLast(({ seriesUpTo = 0 }) => rank <= seriesUpTo);
 }
 
 /** Whether the program would find the chosen columns by itself, and no others. */

@@ -44,6 +44,8 @@ export type PreparedTable = {
     readonly unconfirmed?: { readonly guessed: TableReport["used"]; readonly ignored: readonly string[] } | undefined;
     /** Whether the program would read the file itself in the same way. */
     readonly isReadable: boolean;
+    /** The file is plain CSV with the program's headings, but the program would find other columns or cells in it. */
+    readonly isMisread?: true;
     /** The mapping's answers that weren't applied, because this file was saved differently. */
     readonly stale?: readonly ("decimal" | "dates")[];
     /** The rows that the filters leave out, by value. */

@@ -1,3 +1,6 @@
+/** The options that read what {@link writeTable} wrote. */
+export const COPY_FORMAT = { header: 1, delimiter: "," } as const;
+
 /**
  * Writes minimal CSV: commas, with quotes only where needed.
  *

@@ -3,6 +3,7 @@ import { isQuorateError, utf8 } from "@quorate/core/internal";
 import { nameKey, splitNames, takesCandidates } from "@quorate/programs";
 import {
   type Cells,
+  COPY_FORMAT,
   expectTable,
   neededColumns,
   prepareTable,
@@ -32,7 +33,7 @@ async function tryEmptyCount({ program, settings }: Rules, mapping: TableMapping
   if (headings.length === 0) return "The mapping has no columns.";
 
   try {
-    const format = { delimiter: ",", header: 1, expected: expectTable(program, settings) } as const;
+    const format = { ...COPY_FORMAT, expected: expectTable(program, settings) };
     const cells = await readCells(utf8(writeTable([headings])), { name, ...format });
     prepareTable(cells, program, { name, settings, mapping });
     return findCandidateWithoutColumn(cells, mapping, settings);

@@ -52,6 +52,11 @@ const STORED = {
     table: {},
     locked: "name,tickets\nAda,2\nCy,3\n",
   },
+  "quotes after a no-break space, which the program takes for part of the name": {
+    text: 'name\nAda\n\u00a0"Ben"\n',
+    table: {},
+    locked: 'name\nAda\n\u00a0"Ben"\n',
+  },
 } as const;
 
 for (const [name, { text, table, locked }] of Object.entries(STORED)) {

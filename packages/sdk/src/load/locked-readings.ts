@@ -14,6 +14,8 @@ export type LockedReading = {
   readonly privateFilters: PreparedFile["input"]["privateFilters"];
   /** Takes any row whose label is only asterisks for a total. */
   readonly hasStarredTotals?: true;
+  /** Sends the file itself, although the program reads it differently. */
+  readonly isUncopied?: true;
   readonly ask?: AskAboutTable;
 };
 
@@ -42,7 +44,11 @@ export function listLockedReadings(reading: Reading, typed: PrepareOptions): rea
   const mayDiffer = hidesColumns || hasOtherEncoding || mapping?.decimal !== undefined || unmatched.size > 0;
   const hasAsterisks = cells.rows.some((row) => row.cells.some((cell) => /^\*+$/.test(cell.trim())));
 
-  return [...(mayDiffer ? [plain] : []), ...(hasAsterisks ? listStarredReadings(plain, typed) : [])];
+  return [
+    ...(mayDiffer ? [plain] : []),
+    ...(input.isMisread ? [{ ...plain, isUncopied: true } as const] : []),
+    ...(hasAsterisks ? listStarredReadings(plain, typed) : []),
+  ];
 }
 
 /** The lock's questions about such lines may have been the same as today's, none, or more. */

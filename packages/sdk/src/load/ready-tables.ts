@@ -214,7 +214,11 @@ async function readForProgram(
   const isAnswered = isSum && !asking.answers.skipLines?.some((typed) => typed === line);
   const recorded = isAnswered ? withoutTotalLine(options, line) : options;
   return {
-    input: { ...(copy ?? input), ...(locked && { privateFilters: locked.privateFilters }) },
+    input: {
+      ...(copy ?? input),
+      ...(locked && { privateFilters: locked.privateFilters }),
+      ...(locked?.isUncopied && { bytes, isCopy: false, isReadable: true }),
+    },
     cells,
     hidesColumns,
     options: recorded,

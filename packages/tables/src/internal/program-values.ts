@@ -11,7 +11,7 @@ import { interpretCell } from "./cells/interpret-cell.ts";
 import type { DecimalMark } from "./cells/numbers.ts";
 import { createEvidence, type Notation } from "./columns/evidence.ts";
 import { requireComparable, type UsedColumn } from "./columns/require-comparable.ts";
-import { type Numbers, readsAs, splitsAlike, writeFor } from "./plain-csv.ts";
+import { type Numbers, readsAs, writeFor } from "./program-numbers.ts";
 
 /** The cells of the used columns, column by column: an array for each row would take far more memory. */
 export type Values = {
@@ -88,7 +88,7 @@ function collectEvidence({ columns, rows }: Cells, places: readonly number[]): R
   return evidence;
 }
 
-/** Whether the program would read these values from the file itself. */
+/** Whether the program would read these values from the cells as they're written. */
 export function readsAlike(cells: Cells, used: readonly UsedColumn[], { raw, columns, numbers }: Values): boolean {
   const isSameColumn = (texts: readonly string[], n: number): boolean => {
     const values = columns[n] as readonly string[];
@@ -100,7 +100,7 @@ export function readsAlike(cells: Cells, used: readonly UsedColumn[], { raw, col
     const notation: Numbers = isClear ? { ...numbers, mark: numbers.mark ?? "." } : numbers;
     return texts.every((text, at) => readsAs(text, values[at] as string, notation));
   };
-  return raw.every(isSameColumn) && splitsAlike(cells);
+  return raw.every(isSameColumn);
 }
 
 /** Writes the values as CSV, under the program's headings. */

@@ -1,5 +1,5 @@
 import { nameKey } from "@quorate/programs";
-import { CsvSplitter, TableProblem } from "@quorate/tables/internal";
+import { readProgramRows } from "@quorate/tables/internal";
 
 /** Someone in a draw. */
 export type Entrant = {
@@ -27,7 +27,7 @@ export type Entrants = {
 
 /**
  * Reads a draw's list. If it's hidden, or doesn't read as the list that the result describes, only the winners are
- * returned: nobody may be told that they're missing because this reader differs from the program's.
+ * returned: nobody may be told that they're missing from a list that wasn't the draw's.
  */
 export function readEntrants(list: Uint8Array | undefined, { winners, listLength }: DrawResult): Entrants {
   const places = new Map(winners.map((name, index) => [name, index + 1]));
@@ -79,28 +79,13 @@ type ListEntry = Pick<Entrant, "name" | "hasTickets">;
 
 /** Empty if it isn't a table. */
 function parseList(list: Uint8Array): readonly ListEntry[] {
-  const [head = [], ...rows] = splitRows(new TextDecoder().decode(list).normalize("NFC").replace(/\r\n?/g, "\n"));
+  const [head = [], ...rows] = readProgramRows(list);
   const columns = head.map(nameKey);
   const [nameAt, ticketsAt] = [columns.indexOf("name"), columns.indexOf("tickets")];
   if (nameAt < 0) return [];
 
   return rows.map((cells) => ({
-    name: (cells[nameAt] ?? "").trim(),
-    hasTickets: !/^\s*0+\s*$/.test(cells[ticketsAt] ?? ""),
+    name: cells[nameAt] ?? "",
+    hasTickets: !/^0+$/.test(cells[ticketsAt] ?? ""),
   }));
-}
-
-/** As in the programs, the separator is the mark that the first line has most of, unless a line above declares it. */
-function splitRows(text: string): readonly (readonly string[])[] {
-  const [declaration = "", declared] = /^"?sep=([,;\t])"?[ \t]*\n/i.exec(text) ?? [];
-  const heading = (/^.*\S.*$/m.exec(text)?.[0] ?? "").replace(/"[^"]*"/g, "");
-  const [commonest = ","] = [",", ";", "\t"].sort((a, b) => heading.split(b).length - heading.split(a).length);
-
-  try {
-    const rows = new CsvSplitter(declared ?? commonest, true).push(text.slice(declaration.length), true);
-    return rows.map(({ cells }) => cells).filter((cells) => cells.join("").trim() !== "");
-  } catch (error) {
-    if (error instanceof TableProblem) return [];
-    throw error;
-  }
 }

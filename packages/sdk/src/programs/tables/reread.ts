@@ -4,11 +4,15 @@ import { canonicalJson, equalBytes } from "@quorate/core/internal";
 import { nameKey, nativeFormat, type Program } from "@quorate/programs";
 import {
   type Cells,
+  COPY_FORMAT,
   expectTable,
+  findColumn,
   neededColumns,
   type PrepareOptions,
   prepareTable,
   readCells,
+  readProgramHeading,
+  readProgramRows,
   requireTableSize,
   restoreFilter,
   type TableMapping,
@@ -17,6 +21,7 @@ import {
 import { sha256 } from "viem";
 import { listPickingFilters } from "./left-out.ts";
 import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
+import { isSameList } from "./same-list.ts";
 import { sortBallots } from "./sort-ballots.ts";
 import { unlessRefused } from "./unless-refused.ts";
 import { type PreparedFile, toChoices } from "./write-record.ts";
@@ -36,15 +41,36 @@ export type RereadTable = PreparedFile & {
   readonly cells: Cells;
 };
 
-/** How the table reader writes a copy for a program. */
-const COPY_FORMAT: PrepareOptions = { header: 1, delimiter: "," };
-
 /**
- * Reads an original as the job says, or else as the table reader proposes.
+ * Reads an original as the job says, or else as the table reader proposes. A draw's names may be saved in any way.
  *
  * @returns How it was read. Undefined unless that yields the job's data.
  */
 export async function rereadOriginal(
+  table: JobTable,
+  original: Uint8Array,
+  claimed: RecordedTable | undefined,
+): Promise<RereadTable | undefined> {
+  const list = (await isSameList(table, original, claimed)) ? await rereadList(table, claimed) : undefined;
+  return list === undefined ? await reread(table, original, claimed) : { ...list, original };
+}
+
+/** Reads the list that a draw got, as if that were its original. */
+function rereadList(table: JobTable, claimed: RecordedTable | undefined): Promise<RereadTable | undefined> {
+  if (claimed === undefined || !isCopy(table, claimed)) return reread(table, table.bytes, claimed);
+
+  // The lines that the record keeps have other numbers in the copy.
+  const { keepLines, hasNoTotals } = claimed.choices;
+  const allLines = keepLines && readProgramRows(table.bytes).map((_, index) => index + 2);
+  const choices = { ...COPY_FORMAT, columns: { name: "name" }, keepLines: allLines, hasNoTotals };
+  return reread(table, table.bytes, { ...claimed, choices, stale: undefined });
+}
+
+function isCopy({ bytes }: JobTable, claimed: RecordedTable | undefined): boolean {
+  return claimed !== undefined && claimed.original !== sha256(bytes).slice(2);
+}
+
+async function reread(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
@@ -127,27 +153,35 @@ export async function inspectData(
 }
 
 /**
- * Reads the heading of a program's data in the format in which the checks above read it. So wherever the program could
- * find another heading, those checks refuse the data or give it a caveat.
+ * Reads the heading of a program's data in the format that its record says.
  *
- * @returns In doubt if the data can't be read in that format, or isn't the copy that its record says.
+ * @returns In doubt if the data can't be read that way, isn't the copy that its record says, or if the program finds
+ *   other columns in it.
  */
 export async function readHeading(
   table: JobTable,
   claimed: RecordedTable | undefined,
 ): Promise<{ readonly columns: readonly string[]; readonly isInDoubt: boolean }> {
-  const readColumns = (format: PrepareOptions) => unlessRefused(async () => (await readTable(table, format)).columns);
-  const isCopy = claimed !== undefined && claimed.original !== sha256(table.bytes).slice(2);
-  const { delimiter, header, keepLines } = claimed?.choices ?? {};
+  const mustBeCopy = isCopy(table, claimed);
+  if (nativeFormat(table.program, table.file, table.bytes)) return { columns: [], isInDoubt: mustBeCopy };
 
   // The programs read a table as UTF-8, whatever encoding the record names.
-  const encoding = nativeFormat(table.program, table.file, table.bytes) === undefined ? "utf-8" : undefined;
-  const columns = await readColumns(isCopy ? COPY_FORMAT : { encoding, delimiter, header, keepLines });
-  const isAsClaimed = columns !== undefined && !(isCopy && mapByHeadings(columns, table).ignore.length > 0);
-  if (isAsClaimed) return { columns, isInDoubt: false };
+  const { delimiter, header, keepLines } = claimed?.choices ?? {};
+  const readColumns = (format: PrepareOptions) => unlessRefused(async () => (await readTable(table, format)).columns);
+  const columns = await readColumns(mustBeCopy ? COPY_FORMAT : { encoding: "utf-8", delimiter, header, keepLines });
+
+  const isAsClaimed = columns !== undefined && !(mustBeCopy && mapByHeadings(columns, table).ignore.length > 0);
+  if (isAsClaimed && hasProgramHeading(columns, table)) return { columns, isInDoubt: false };
 
   const detected = claimed && (await readColumns({}));
   return { columns: [...(columns ?? []), ...(detected ?? [])], isInDoubt: true };
+}
+
+function hasProgramHeading(columns: readonly string[], { program, settings, bytes }: JobTable): boolean {
+  const needed = neededColumns(program, settings);
+  const listRead = (names: readonly string[] = []): string =>
+    String(names.map(nameKey).filter((key) => findColumn(needed, key)));
+  return listRead(columns) === listRead(readProgramHeading(bytes)?.names);
 }
 
 function mapByHeadings(names: readonly string[], { program, settings }: JobTable): TableMapping {
@@ -156,10 +190,7 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
     return { version: 1, columns: { group: "currency", amount: "amount" }, ignore: [] };
 
   const needed = neededColumns(program, settings);
-  const isRead = (name: string): boolean => {
-    const rank = /^[1-9]\d*$/.test(name) ? Number(name) : Number.NaN;
-    return needed.some((column) => column.name === name.toLowerCase() || rank <= (column.seriesUpTo ?? 0));
-  };
+  const isRead = (name: string): boolean => findColumn(needed, name.toLowerCase()) !== undefined;
   const columns = Object.fromEntries(names.filter(isRead).map((name) => [name.toLowerCase(), name]));
   return { version: 1, columns, ignore: names.filter((name) => !isRead(name)) };
 }

@@ -2,16 +2,14 @@
 // delimiter, a format or a language.
 import type { ReadOptions } from "../../types.ts";
 import { readBlt } from "./blt-source.ts";
-import { isNoDirective } from "./csv-source.ts";
+import { findBallotDelimiter, isNoDirective } from "./dialect.ts";
 import { createDecoder, detectBom } from "./encodings.ts";
 import type { Source } from "./source.ts";
-import { CsvSplitter, type RawRow, TableProblem } from "./split-csv.ts";
+import { CsvSplitter, TableProblem } from "./split-csv.ts";
 
 /** It has a character for every byte, so the bytes of a name in another encoding can be restored. */
 export const FALLBACK_ENCODING = "windows-1252";
 
-const DELIMITERS = ["\t", ";", ",", "|"];
-const FIRST_ROW = /^(?:(?<=^|[,;\t|]) *"(?:[^"]|"")*"|[^\r\n])*/;
 const [LINE_FEED, RETURN] = [10, 13];
 /** Rows to search for the heading. */
 const HEAD = 200;
@@ -31,8 +29,9 @@ export function openBallotText(bytes: Uint8Array, options: ReadOptions): Source 
   if (/\.blt$/i.test(options.name ?? ""))
     throw new TableProblem("a BLT file starts with the numbers of candidates and seats; remove any comment above them");
 
-  const delimiter = options.delimiter ?? findDelimiter(text, options.header);
-  const rows = split(text, delimiter).filter(isNoDirective);
+  const delimiter = options.delimiter ?? findBallotDelimiter(text, options.header);
+  // The text is in memory already, so no comment is too long.
+  const rows = new CsvSplitter(delimiter, true, Number.POSITIVE_INFINITY).push(text, true).filter(isNoDirective);
   return {
     known: { format: "csv", encoding, delimiter },
     evidence: { encoding: evidence, delimiter: options.delimiter === undefined ? "the heading has it" : "as you said" },
@@ -70,37 +69,4 @@ function findByteOrder(bytes: Uint8Array): string | undefined {
   const [even, odd] = [countZeros(0), countZeros(1)];
   if (even + odd === 0) return undefined;
   return odd >= even ? "utf-16le" : "utf-16be";
-}
-
-/** @param header The heading's line, if it isn't the first. */
-function findDelimiter(text: string, header = 1): string {
-  const [, declared] = /^sep=([^\r\n])\r?\n/i.exec(text) ?? [];
-  if (declared !== undefined) return declared;
-
-  const above = new RegExp(`^(?:[^\\r\\n]*(?:\\r\\n?|\\n)){${header - 1}}(?: *[\\r\\n])*`);
-  const [heading = ""] = FIRST_ROW.exec(text.replace(above, "")) ?? [];
-  const scores = DELIMITERS.map((delimiter) => {
-    const cells = splitHeading(heading, delimiter);
-    // A mark with a space after it is more likely part of a question.
-    const spaced = cells.filter((cell) => cell.startsWith(" ")).length;
-    return { delimiter, width: cells.length, isProse: Number(spaced >= (cells.length - 1) / 2) };
-  });
-
-  const [best] = scores.filter(({ width }) => width > 1).sort((a, b) => a.isProse - b.isProse || b.width - a.width);
-  return best?.delimiter ?? ",";
-}
-
-/** Empty if its quotes don't fit this delimiter. */
-function splitHeading(heading: string, delimiter: string): readonly string[] {
-  try {
-    return split(heading, delimiter)[0]?.cells ?? [];
-  } catch (error) {
-    if (error instanceof TableProblem) return [];
-    throw error;
-  }
-}
-
-/** The text is in memory already, so no comment is too long. */
-function split(text: string, delimiter: string): readonly RawRow[] {
-  return new CsvSplitter(delimiter, true, Number.POSITIVE_INFINITY).push(text, true);
 }

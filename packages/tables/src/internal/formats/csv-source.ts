@@ -1,5 +1,5 @@
 import type { Doubt, ReadOptions } from "../../types.ts";
-import { findDelimiters } from "../rows/layout.ts";
+import { findDelimiters, isNoDirective } from "./dialect.ts";
 import { isSapList, stripSapBorders } from "./sap-list.ts";
 import type { Bytes, Source } from "./source.ts";
 import { CsvSplitter, MAX_ROW_LENGTH, type RawRow } from "./split-csv.ts";
@@ -53,11 +53,6 @@ async function readHead(source: OpenText): Promise<{ readonly text: string; read
       return { text: isEnough ? text.slice(0, HEAD) : text, isWhole: false };
   }
   return { text, isWhole: true };
-}
-
-/** Excel treats `sep=;` in the first line as a directive. */
-export function isNoDirective({ line, cells }: RawRow): boolean {
-  return line > 1 || !/^sep=/i.test(cells[0] ?? "");
 }
 
 function delimiterDoubt(delimiters: readonly string[], text: string): readonly Doubt[] {

@@ -25,6 +25,11 @@ export type CellFlaw = {
   readonly why: string;
 };
 
+/** Counts a row's non-empty cells. */
+export function countFilledCells(cells: readonly string[]): number {
+  return cells.reduce((count, cell) => count + (cell.trim() === "" ? 0 : 1), 0);
+}
+
 /** Maximum characters per row: far more than any real table has, but small enough for memory. */
 export const MAX_ROW_LENGTH = 1_048_576;
 

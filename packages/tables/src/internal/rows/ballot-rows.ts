@@ -2,10 +2,9 @@
 import { LEFT_OUT_REASONS } from "../../left-out.ts";
 import type { LeftOut, ReadOptions } from "../../types.ts";
 import type { Source } from "../formats/source.ts";
-import { type RawRow, TableProblem } from "../formats/split-csv.ts";
+import { countFilledCells, type RawRow, TableProblem } from "../formats/split-csv.ts";
 import type { createBody } from "./body.ts";
 import { findLayout, getColumnNames, type Layout, lineAfter } from "./heading.ts";
-import { countFilledCells } from "./layout.ts";
 import { hiddenDoubt } from "./line-doubts.ts";
 
 /** Columns that Qualtrics fills in, and no voter. */

@@ -1,8 +1,7 @@
 import { LEFT_OUT_REASONS } from "../../left-out.ts";
 import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../../types.ts";
-import { type RawRow, TableProblem } from "../formats/split-csv.ts";
+import { countFilledCells, type RawRow, TableProblem } from "../formats/split-csv.ts";
 import { type Layout, lineAfter } from "./heading.ts";
-import { countFilledCells } from "./layout.ts";
 import { type DoubtfulLine, hiddenDoubt, showRow, toLineDoubts } from "./line-doubts.ts";
 import { createRowClassifier, type Role, type TotalSigns, type Verdict } from "./row-classifier.ts";
 import { createSummaryFinder } from "./summary-rows.ts";

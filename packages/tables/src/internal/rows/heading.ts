@@ -9,8 +9,7 @@ import {
   parseRank,
   type Shape,
 } from "../cells/cell-shapes.ts";
-import { type RawRow, TableProblem } from "../formats/split-csv.ts";
-import { countFilledCells } from "./layout.ts";
+import { countFilledCells, type RawRow, TableProblem } from "../formats/split-csv.ts";
 
 /** The table's position in a file. */
 export type Layout = {

@@ -1,7 +1,6 @@
 import type { Expected } from "../../types.ts";
 import { classifyCell, isHeadingWord, isMadeOfHeadingWords, isNumberCell, type Shape } from "../cells/cell-shapes.ts";
-import type { RawRow } from "../formats/split-csv.ts";
-import { countFilledCells } from "./layout.ts";
+import { countFilledCells, type RawRow } from "../formats/split-csv.ts";
 import { createSums } from "./sums.ts";
 
 /** A row's role. `total?` and `remark?` may also be data, so the user has to decide. */

@@ -1,4 +1,3 @@
-import type { Cells } from "../read-table.ts";
 import type { DecimalMark } from "./cells/numbers.ts";
 
 /** How a ready program reads a number. */
@@ -40,26 +39,4 @@ export function writeFor(value: string, numbers: Numbers): string {
   if (readsAs(value, value, numbers)) return value;
   // 1.125 could be more than a thousand. 01.125 can't, and unlike 1.1250 it still fits a token with three decimals.
   return value.endsWith("0") ? value.slice(0, -1) : value.replace(/\d/, "0$&");
-}
-
-/** Whether a ready program splits a file into the same heading, rows and cells as were read here. */
-export function splitsAlike({ bytes, rows, source }: Cells): boolean {
-  const { format, encoding, delimiter, headerLine } = source.known;
-  if (format !== "csv" || encoding !== "utf-8" || headerLine === 0 || source.leftOut.length > 0) return false;
-  if (bytes.includes(0) || (rows[0]?.line ?? 0) < headerLine) return false;
-  const text = new TextDecoder().decode(bytes);
-  const lines = text.split(/\r\n|\r|\n/, headerLine);
-  // A program takes the mark that its first line has most of, unless that line is `sep=`.
-  const first = (lines.find((line) => line.trim() !== "") ?? "").replace(/"[^"]*"/g, "");
-  const count = (mark: string): number => first.split(mark).length;
-  const [, declared] = /^sep=([,;\t])\s*$/i.exec(lines[0] ?? "") ?? [];
-  const own = declared ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
-  if (own !== delimiter && (source.names.length > 1 || text.includes(own) || text.includes(delimiter ?? "")))
-    return false;
-
-  // It joins a line that has an odd number of quotes with the next one.
-  const hasOddQuotes = (cell: string): boolean => cell.includes('"') && cell.split('"').length % 2 === 0;
-  return !rows.some(({ cells }) =>
-    cells.some((cell) => hasOddQuotes(cell) && !text.includes(cell.replaceAll('"', '""'))),
-  );
 }

@@ -1,14 +1,23 @@
+// Decides what divides the columns of a CSV file.
 import type { Expected } from "../../types.ts";
 import { classifyCell, isHeadingWord, isSameColumn } from "../cells/cell-shapes.ts";
-import { CsvSplitter, type RawRow, TableProblem } from "../formats/split-csv.ts";
+import { CsvSplitter, countFilledCells, type RawRow, TableProblem } from "./split-csv.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
 /** A single column whose numbers may have decimal commas, which spreadsheets don't quote. */
 const DECIMAL_COMMAS = /^-?\d+(?:\.\d{3})*(?:,\d+)?$/;
+const FIRST_ROW = /^(?:(?<=^|[,;\t|]) *"(?:[^"]|"")*"|[^\r\n])*/;
+/** Of those that fit a ballot's heading equally well, the first wins. A question is likeliest to have a comma. */
+const BALLOT_DELIMITERS = ["\t", ";", ",", "|"];
 
-/** Counts a row's non-empty cells. */
-export function countFilledCells(cells: readonly string[]): number {
-  return cells.reduce((count, cell) => count + (cell.trim() === "" ? 0 : 1), 0);
+/** The delimiter that Excel's directive `sep=;` names, which stands in the first line. */
+function readDirective(text: string): string | undefined {
+  return /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text)?.[1];
+}
+
+/** Whether a row is part of the table, unlike that directive. */
+export function isNoDirective({ line, cells }: RawRow): boolean {
+  return line > 1 || !/^sep=/i.test(cells[0] ?? "");
 }
 
 /**
@@ -19,10 +28,11 @@ export function countFilledCells(cells: readonly string[]): number {
  * @returns The best delimiter first, then any that fit equally well.
  */
 export function findDelimiters(text: string, isWhole: boolean, expected?: Expected): readonly string[] {
-  const [, declared] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
+  const declared = readDirective(text);
   if (declared !== undefined) return [declared];
   const splits = DELIMITERS.map((delimiter) => {
-    const rows = split(text, delimiter, isWhole, expected);
+    const all = split(text, new CsvSplitter(delimiter, expected?.isLenient), isWhole);
+    const rows = all.filter((cells) => countFilledCells(cells) > 0);
     return { delimiter, rows, divided: rows.filter((cells) => cells.length > 1), share: scoreConsistency(rows) };
   });
   const most = Math.max(...splits.map(({ share }) => share));
@@ -51,6 +61,28 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   return isNamed ? [other.delimiter] : [other.delimiter, ","];
 }
 
+/**
+ * Detects the delimiter of ballots. Voters write all but the heading, so nothing below it counts.
+ *
+ * @param header The heading's line, if it isn't the first.
+ */
+export function findBallotDelimiter(text: string, header = 1): string {
+  const declared = readDirective(text);
+  if (declared !== undefined) return declared;
+
+  const above = new RegExp(`^(?:[^\\r\\n]*(?:\\r\\n?|\\n)){${header - 1}}(?: *[\\r\\n])*`);
+  const [heading = ""] = FIRST_ROW.exec(text.replace(above, "")) ?? [];
+  const scores = BALLOT_DELIMITERS.map((delimiter) => {
+    const [cells = []] = split(heading, new CsvSplitter(delimiter, true, Number.POSITIVE_INFINITY), true);
+    // A mark with a space after it is more likely part of a question.
+    const spaced = cells.filter((cell) => cell.startsWith(" ")).length;
+    return { delimiter, width: cells.length, isProse: Number(spaced >= (cells.length - 1) / 2) };
+  });
+
+  const [best] = scores.filter(({ width }) => width > 1).sort((a, b) => a.isProse - b.isProse || b.width - a.width);
+  return best?.delimiter ?? ",";
+}
+
 /** Whether the commas may belong to the cells of a single column, as in `0,05` or `Smith, Ada`. */
 function mayBeOneColumn(rows: readonly (readonly string[])[]): boolean {
   const divided = rows.filter((cells) => cells.length > 1);
@@ -65,16 +97,14 @@ function mayBeOneColumn(rows: readonly (readonly string[])[]): boolean {
   return values.length < rows.length / 2;
 }
 
-/** The cells of the first rows that aren't empty; none if the quotes don't fit this delimiter. */
-function split(text: string, delimiter: string, isWhole: boolean, expected?: Expected): (readonly string[])[] {
-  let rows: readonly RawRow[];
+/** The cells of each row; none if the quotes don't fit the splitter's delimiter. */
+function split(text: string, splitter: CsvSplitter, isWhole: boolean): (readonly string[])[] {
   try {
-    rows = new CsvSplitter(delimiter, expected?.isLenient).push(text, isWhole);
+    return splitter.push(text, isWhole).map(({ cells }) => cells);
   } catch (error) {
     if (error instanceof TableProblem) return [];
     throw error;
   }
-  return rows.map(({ cells }) => cells).filter((cells) => countFilledCells(cells) > 0);
 }
 
 /** The share of rows that have the most common number of cells. */
