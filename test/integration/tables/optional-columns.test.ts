@@ -1,9 +1,8 @@
-// Holds a link's verdict against what each ready program really reads, however its table was saved.
+// What a link's verdict says about a column that a program reads whenever a table has it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Package, utf8, withDataNote } from "@quorate/core/internal";
-import { findProgram, type Program, programs } from "@quorate/programs";
-import { runPackage } from "@quorate/sandbox";
+import { findProgram, type Program } from "@quorate/programs";
 import type { TableMapping } from "@quorate/tables/internal";
 import { type PublicClient, sha256 } from "viem";
 import { getDrawDigest } from "../../../packages/sdk/src/chain/draws/registry.ts";
@@ -22,67 +21,10 @@ import {
 import { buildLink, buildResult, ELECTION, market } from "../../../packages/sdk/src/testing/opened-link.ts";
 import { checkCertificate } from "../../../packages/sdk/src/verify/check-certificate.ts";
 import { checkLinkResult } from "../../../packages/sdk/src/verify/check-link.ts";
-
-type Rows = readonly (readonly string[])[];
-
-const [ONE, TWO, THREE, FOUR] = ["1", "2", "3", "4"].map((digit) => `0x${digit.repeat(40)}`);
-
-/** Each program's optional column comes last. */
-const TABLES: Readonly<Record<string, string>> = {
-  draw: "name,tickets|Ada,1|Bela,2|Chidi,900",
-  stv: "1,2,ballots|Ada,Bela,1|Ada,Chidi,4|Bela,Daria,2|Bela,Ada,9|Bela,Chidi,1",
-  "reward-root": `account,amount,beneficiary|${ONE},12,${THREE}|${TWO},30,${FOUR}`,
-  tender: "bidder,quality,price|Harbor,75,1200|Pier,80,1000",
-  "price-index": "period,item,price,quantity|2026,Bread,3,100|2026,Milk,1,200|2027,Bread,4,90|2027,Milk,2,220",
-  totals: "group,amount|Ada,7|Bela,8|Ada,6",
-  chart: "name,amount|Monday,120|Tuesday,95",
-};
-
-const join = (rows: Rows, mark = ",", end = "\n"): string => rows.map((cells) => cells.join(mark) + end).join("");
-const quote = (rows: Rows): Rows => rows.map((cells) => cells.map((cell) => `"${cell}"`));
-const rename = ([heading = [], ...rows]: Rows, change: (name: string) => string): Rows => [
-  heading.with(-1, change(heading.at(-1) ?? "")),
-  ...rows,
-];
-const toFullWidth = (name: string): string =>
-  name.replace(/./g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 0xfee0));
-
-/** Ways in which spreadsheets save a table. */
-const USUAL: Readonly<Record<string, (rows: Rows) => string>> = {
-  plain: (rows) => join(rows),
-  "with a BOM and CRLF": (rows) => `\ufeff${join(rows, ",", "\r\n")}`,
-  "with semicolons and quotes": (rows) => join(quote(rows), ";"),
-  "below sep=,": (rows) => `sep=,\n${join(rows)}`,
-};
-
-const WAYS: typeof USUAL = {
-  ...USUAL,
-  "with tabs and CR": (rows) => join(rows, "\t", "\r"),
-  "with bars": (rows) => `sep=|\n${join(rows, "|")}`,
-  "below a BOM and a quoted SEP=;": (rows) => `\ufeff"SEP=;" \r\n${join(rows, ";", "\r\n")}`,
-  "below a comma": (rows) => `,\n${join(rows)}`,
-  "below empty quotes": (rows) => `"";" "\n${join(rows, ";")}`,
-  "below many empty lines": (rows) => "\n".repeat(70_000) + join(rows),
-  "below a heading without it": (rows) => `${rows[0]?.slice(0, -1).join()}\n${join(rows)}`,
-  "above a heading without it": ([heading = [], ...rows]) => join([heading, heading.with(-1, "1"), ...rows]),
-  "in capitals": (rows) => join(rename(rows, (name) => ` ${name.toUpperCase()} `)),
-  "with a line break in its name": (rows) => join(rename(rows, (name) => `"${name.replace(/./, "$&\n")}"`)),
-  "with an invisible letter": (rows) => join(rename(rows, (name) => name.replace(/./, "$&\u200b"))),
-  "in wide letters": (rows) => join(rename(rows, toFullWidth)),
-  "under another name": (rows) => join(rename(rows, () => "Weight")),
-};
-
-function listOptional({ columns }: Program): readonly string[] {
-  return columns.flatMap(({ name, isOptional, seriesUpTo }) => (isOptional && seriesUpTo === undefined ? name : []));
-}
+import { getRows, getSettings } from "./samples.ts";
 
 function toMapping(names: readonly string[]): TableMapping {
   return { version: 1, columns: Object.fromEntries(names.map((name) => [name, name])), ignore: [] };
-}
-
-function getSettings({ example, options }: Program): Readonly<Record<string, string>> {
-  // Only that tree has beneficiaries.
-  return options.some(({ name }) => name === "tree") ? { ...example.options, tree: "packed" } : example.options;
 }
 
 async function buildPackage(program: Program, text: string): Promise<Package> {
@@ -94,7 +36,7 @@ async function buildPackage(program: Program, text: string): Promise<Package> {
 function withRecord(program: Program, pkg: Package, { columns }: TableMapping, isCopy: boolean): Package {
   const { file } = program.example;
   const original = isCopy ? NO_ORIGINAL : sha256(pkg.files.get(file) as Uint8Array).slice(2);
-  const rows = (TABLES[program.name] as string).split("|").length - 1;
+  const rows = getRows(program).length - 1;
   const table = { file, original, choices: { columns }, isConfirmed: true, rows, leftOut: 0 };
   return withDataNote(pkg, serializeRecord({ options: { columns }, tables: [table] }));
 }
@@ -120,62 +62,6 @@ async function listObjections(program: Program, pkg: Package, mapping?: TableMap
   const { verdict, caveats } = await checkLinkResult(link, result, reader);
   return verdict === "accepted" ? caveats.map(({ id, reason }) => reason ?? id) : [verdict];
 }
-
-async function succeeds(pkg: Package): Promise<boolean> {
-  return (await runPackage(pkg)).kind === "ok";
-}
-
-for (const program of programs.filter((each) => listOptional(each).length > 0)) {
-  const title = `${program.name}@${program.version}`;
-  const rows = (TABLES[program.name] ?? "").split("|").map((line) => line.split(","));
-  const [heading = []] = rows;
-  const [announced, unannounced] = [toMapping(heading), toMapping(heading.slice(0, -1))];
-
-  test(`a link to ${title} is only green if it announces the columns that the program read`, async () => {
-    assert.deepEqual(listOptional(program), heading.slice(-1));
-    const spoiled = rows.map((cells) => (cells === heading ? cells : cells.with(-1, "x")));
-
-    const read: string[] = [];
-    for (const [way, save] of Object.entries(WAYS)) {
-      const pkg = await buildPackage(program, save(rows));
-      if (!(await succeeds(pkg))) continue;
-
-      // Only a program that reads the column minds what's in it.
-      const isRead = !(await succeeds(await buildPackage(program, save(spoiled))));
-      if (isRead) read.push(way);
-
-      const wrong = isRead ? unannounced : announced;
-      for (const job of [pkg, withRecord(program, pkg, wrong, true), withRecord(program, pkg, wrong, false)]) {
-        assert.notDeepEqual(await listObjections(program, job, wrong), [], way);
-        if (isRead) assert.notDeepEqual(await listObjections(program, job), [], way);
-      }
-    }
-    assert.deepEqual(read.slice(0, 4), Object.keys(USUAL));
-  });
-
-  test(`an honest link to ${title} is green`, async () => {
-    const [{ file }, settings] = [program.example, getSettings(program)];
-    for (const [way, save] of Object.entries(USUAL)) {
-      for (const name of [heading.at(-1) as string, "Other"]) {
-        const mapping = { ...announced, columns: { ...announced.columns, [heading.at(-1) as string]: name } };
-        const files = { [file]: utf8(save(rename(rows, () => name))) };
-        const loaded = await loadProgram({ program: title, settings, files, table: { mapping } });
-        const { args } = (await buildPackage(program, "")).manifest;
-        const pkg = { files: loaded.files, manifest: { ...loaded.manifest, args } };
-        assert.deepEqual(await listObjections(program, pkg, mapping), [], `${name} ${way}`);
-      }
-    }
-  });
-}
-
-test("a list without tickets is green without a mapping", async () => {
-  for (const [way, save] of Object.entries(USUAL))
-    assert.deepEqual(
-      await listObjections(DRAW, await buildPackage(DRAW, save([["name"], ["Ada"], ["Bela"]]))),
-      [],
-      way,
-    );
-});
 
 test("tickets below a line that the program skips are named", async () => {
   for (const line of ["sep=,", ","]) {
