@@ -123,7 +123,11 @@ const listRules = (at: string): IForbiddenRuleType[] => [
   rule(
     "runs in browsers too",
     {
-      path: [`^packages/(${ISOMORPHIC})/src/(index|internal).ts$`, `^packages/sdk/src/(${SDK_IN_BROWSERS})/index.ts$`],
+      path: [
+        `^packages/(${ISOMORPHIC})/src/(index|internal).ts$`,
+        `^packages/sdk/src/(${SDK_IN_BROWSERS})/index.ts$`,
+        "^packages/sdk/src/links.ts$",
+      ],
     },
     {
       path: "^(node:|fs|path|os|crypto|util|stream|net|https?|child_process|worker_threads|url|zlib)",

@@ -25,7 +25,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../programs/src/{setting-warnings,summaries}.ts",
       "../../receipt-check/src/{verdict,words}.ts",
       "../../runtimes/src/{output-warnings,python/wording}.ts",
-      "../../sdk/src/links/plan-result.ts",
+      "../../sdk/src/links/{organizer-wording,plan-result}.ts",
       "../../sdk/src/verify/{parse/link,parse/link-file,read/read-link}.ts",
       "../../sdk/src/verify/verdict/*wording.ts",
     ],

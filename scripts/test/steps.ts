@@ -53,6 +53,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/changed-jobs": { tier: "core" },
   "integration sdk/draws": { tier: "core" },
   "integration sdk/draw-registry": { tier: "core" },
+  "integration sdk/run-links": { tier: "core" },
   "integration tables": { tier: "core" },
   "integration web": { tier: "core", after: ["web build"] },
 

@@ -17,6 +17,7 @@ export type {
   ConnectOptions,
   EstimateRequest,
   JobRequest,
+  LinkRequest,
   PeriodRequest,
   SeriesRequest,
   TableReading,
@@ -36,6 +37,7 @@ export type { JobEstimate } from "./jobs/pricing/estimate.ts";
 export type { SeriesOptions, SeriesOutput } from "./jobs/series/run-series.ts";
 export type { CertifyOptions } from "./jobs/steps/results/certify-job.ts";
 export type { Run, RunEvent, RunOptions, RunOutput, RunProposal } from "./jobs/types.ts";
+export type { AnnouncedLink, LinkRules } from "./links/announce-link.ts";
 export {
   type PublishedRewardLink,
   type PublishRewardLinkParameters,
@@ -47,6 +49,7 @@ export {
   previewRewardClaim,
   type RewardClaimPreview,
 } from "./links/rewards/preview-reward-claim.ts";
+export type { LinkPlan, RunLinkOptions, RunLinkOutput } from "./links/types.ts";
 export type { MapTask } from "./programs/tasks/package-tasks.ts";
 export type {
   CheckResult,

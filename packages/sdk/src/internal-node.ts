@@ -11,6 +11,7 @@ export type { Token } from "./client/amounts.ts";
 export { bindConnection } from "./client/connect.ts";
 export type { FrontEnd, LoadedWork, WithFrontEnd } from "./client/front-end.ts";
 export type { BatchRequest, JobRequest } from "./client/job-request.ts";
+export { getLinkedRules, withJobFileNames } from "./client/link-request.ts";
 export { toSendingStore } from "./client/sending-store.ts";
 export { toStoreKey } from "./client/store-secrets.ts";
 export { openTrackRecordFile } from "./client/track-record-file.ts";

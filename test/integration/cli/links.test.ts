@@ -190,6 +190,19 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     await fails(announce, { code: "LINK_NAME_USED", exit: 4 }, user);
   });
 
+  await step(t, "a preview and a run with --yes warn of an amber draw before its lock", async () => {
+    const { link: draw } = (await ok(["job", "announce", "draw", "Fair", "--set", "winners=1"], user)) as Announced;
+    const data = ["--data", write("entries.csv", "Timestamp,Name\n2027-01-02,Ada\n2027-01-03,Bo\n")];
+    const warning = /Readers will be warned that [\s\S]*only these headings: name\./;
+    assert.match((await quorate(["job", "preview", draw, ...data], user)).stderr, warning);
+
+    const running = startCommand(["job", "run", draw, ...data, ...TERMS], user);
+    const [beforeLock = ""] = await running.says(/[\s\S]*locking the list/);
+    running.child.kill("SIGKILL");
+    await running.ended();
+    assert.match(beforeLock, warning);
+  });
+
   await step(t, "anyone with its file puts a link back, unless the operator has removed it", async () => {
     await ok(["job", "announce", link, "--out", file], reader);
     await fails(["job", "announce", link, "--out", ballots], { code: "FILE_EXISTS", exit: 2 }, reader);

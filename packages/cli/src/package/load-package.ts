@@ -88,6 +88,13 @@ export async function loadPackage(
   return { ...pkg, notes, paths: [join(program, PROJECT_FILE), ...pkg.paths] };
 }
 
+/** @throws FatalError `USAGE_PROGRAM` */
+export function parseSettings(set: readonly string[] = []): Readonly<Record<string, string>> {
+  const unclear = set.find((text) => text.indexOf("=") < 1);
+  if (unclear === undefined) return settingsOf(set);
+  throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
+}
+
 async function loadFile(
   program: string,
   options: ProgramOptions,
@@ -96,17 +103,14 @@ async function loadFile(
   hooks: LoadHooks & { readonly folder?: string } = {},
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
-  const unclear = set?.find((text) => text.indexOf("=") < 1);
-  if (unclear !== undefined) {
-    throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
-  }
+  const settings = set && parseSettings(set);
   const table = {
     ...parseTableOptions(options),
     columns: column && settingsOf(column),
     where: where && parseWhere(where),
     mapping,
   };
-  const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
+  const source = { program, ...parsePackageOptions(options), files, settings, table };
   const loading: LoadOptions = {
     rehearse: mayRehearse,
     ...hooks,

@@ -11,8 +11,9 @@ import type { Certificate } from "../verify/parse/certificate.ts";
 import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { createCheckCalls, openQueryClient } from "./checks.ts";
 import { type ConnectionContext, type ConnectOptions, createConnectionContext } from "./context.ts";
-import type { FrontEndCalls } from "./front-end.ts";
+import type { FrontEndCalls, FrontEndLinkCalls } from "./front-end.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
+import { createLinkCalls, type LinkCalls } from "./links.ts";
 import { withRpcSignal } from "./rpc-signal.ts";
 import { createRunCalls, type RunCalls } from "./runs.ts";
 import { abortOnLostLock } from "./shared/lost-locks.ts";
@@ -20,6 +21,7 @@ import { abortOnLostLock } from "./shared/lost-locks.ts";
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls &
   RunCalls &
+  LinkCalls &
   Checks &
   CheckLifecycle & {
     readonly network: Network;
@@ -46,6 +48,8 @@ const ABORTABLE = [
   "resumeRun",
   "runBatch",
   "runSeries",
+  "announceLink",
+  "runLink",
   "cancelJob",
   "certify",
   "startCheck",
@@ -72,6 +76,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
       runBatch: abortOnLostLock(connection.runBatch),
       startCheck: abortOnLostLock(connection.startCheck),
       finishCheck: abortOnLostLock(connection.finishCheck),
+      runLink: abortOnLostLock(connection.runLink),
       runSeries: abortOnLostLock(connection.runSeries),
     });
   }
@@ -94,7 +99,7 @@ function allowLateAwait<Args extends unknown[], Result>(call: (...args: Args) =>
 }
 
 /** Binds the workflows to a market, an account and its stores. The command line brings its own of each. */
-export function bindConnection(context: ConnectionContext): FrontEndCalls & Connection {
+export function bindConnection(context: ConnectionContext): FrontEndCalls & FrontEndLinkCalls & Connection {
   const { market, clients, stores, token } = context;
   const queries = openQueryClient(context);
 
@@ -117,6 +122,7 @@ export function bindConnection(context: ConnectionContext): FrontEndCalls & Conn
     formatAmount: (amount) => formatAmount(amount, requireToken(token)),
     ...createJobCalls(context, getClient),
     ...createRunCalls(context, getClient),
+    ...createLinkCalls(context, getClient),
     ...createCheckCalls(context, queries),
     certify: (jobId, options) => getClient().requester.certify(jobId, options),
   };

@@ -1,11 +1,14 @@
 // How the command line uses a connection. None of this is public.
 import type { BatchOptions } from "../jobs/batch/types.ts";
-import type { BatchDraft, JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
+import type { BatchDraft, DrawDraft, JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
 import type { SeriesOptions, SeriesOutput } from "../jobs/series/run-series.ts";
 import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
+import type { LinkNotes } from "../links/link-notes.ts";
+import type { RunLinkOptions, RunLinkOutput } from "../links/types.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import type { BatchResult } from "./batch.ts";
 import type { BatchRequest, JobRequest, SeriesRequest, WithTables } from "./job-request.ts";
+import type { LinkRequest } from "./link-request.ts";
 import type { Notes } from "./run-notes.ts";
 
 /** A program with its data, and what its loader knows about it. */
@@ -24,6 +27,10 @@ export type FrontEnd = PrepareHooks & {
   /** Unlike the request's `label`, it doesn't tell draws apart. */
   readonly defaultLabel?: string | undefined;
   readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob" | "isChanged">;
+  /** The prompts of a link's draw. */
+  readonly draw?: Pick<DrawDraft, "confirm" | "onProgress"> | undefined;
+  /** Where it keeps the notes of the request's link. */
+  readonly linkNotes?: LinkNotes | undefined;
 };
 
 /** A request that may come from a front end. That one shows or caps the total, so it needs no price. */
@@ -33,6 +40,11 @@ export type WithFrontEnd<Request extends Pick<JobRequest, "maxPrice">> = Omit<Re
 };
 
 type Job = WithFrontEnd<JobRequest>;
+
+/** A connection's `runLink`, as front ends see it. */
+export type FrontEndLinkCalls = {
+  runLink(request: WithFrontEnd<LinkRequest>, options?: RunLinkOptions): Promise<RunLinkOutput & Notes>;
+};
 
 /** A connection's workflows, as front ends see them. */
 export type FrontEndCalls = {

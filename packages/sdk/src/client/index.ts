@@ -11,3 +11,4 @@ export type {
   SeriesRequest,
   TableReading,
 } from "./job-request.ts";
+export type { LinkRequest } from "./link-request.ts";

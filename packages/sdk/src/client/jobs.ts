@@ -94,21 +94,28 @@ export function getRunDefaults({ token }: ConnectionContext): Pick<RunOptions, "
   return { diagnose: { format }, waitForSpares: false };
 }
 
+/** Follows the market's changes, and collects a call's warnings. */
+export async function beginCall(
+  context: ConnectionContext,
+  getClient: () => JobClient,
+  { signal }: Pick<RunOptions, "signal">,
+): Promise<Call & WithWarnings> {
+  await context.market.refresh?.(signal);
+
+  const warnings: string[] = [];
+  const warn = (message: string): void => {
+    warnings.push(message);
+    context.warn(message);
+  };
+  return { context, client: getClient(), signal, warn, warnings };
+}
+
 /** Binds the job workflows to a connection. */
 export function createJobCalls(context: ConnectionContext, getClient: () => JobClient): FrontEndCalls & JobCalls {
   const defaults = getRunDefaults(context);
   const { diagnose } = defaults;
 
-  const begin = async ({ signal }: Pick<RunOptions, "signal">): Promise<Call & WithWarnings> => {
-    await context.market.refresh?.(signal);
-
-    const warnings: string[] = [];
-    const warn = (message: string): void => {
-      warnings.push(message);
-      context.warn(message);
-    };
-    return { context, client: getClient(), signal, warn, warnings };
-  };
+  const begin = (options: Pick<RunOptions, "signal">) => beginCall(context, getClient, options);
 
   const calls: FrontEndCalls & Omit<JobCalls, keyof FrontEndCalls> = {
     async estimateJob(request, options = {}) {

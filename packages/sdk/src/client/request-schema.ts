@@ -1,6 +1,7 @@
 import { addressSetting, urlSetting } from "@quorate/core/internal";
 import * as z from "zod";
 import type { RunOptions } from "../jobs/types.ts";
+import type { RunLinkOptions } from "../links/types.ts";
 import type { JobRequest } from "./job-request.ts";
 
 /** Makes the compiler keep a schema's members equal to its type's. */
@@ -123,6 +124,11 @@ export const jobSchema: z.ZodType = z.strictObject({
     .optional(),
 } satisfies Shape<JobRequest>);
 
+/** Validates a `LinkRequest`. */
+export const linkSchema: z.ZodType = z
+  .strictObject({ ...JOB_SHAPE, link: text, shows: z.enum(["program", "everything"]).optional() })
+  .omit({ program: true, project: true, args: true, env: true, runtime: true, id: true });
+
 /** Validates a `BatchRequest`. */
 export const batchSchema: z.ZodType = z.strictObject({
   ...COMMON_SHAPE,
@@ -172,6 +178,14 @@ export const runOptionsSchema: z.ZodType = z.strictObject({
   ...RUN_OPTIONS_SHAPE,
   onResult: callback,
 } satisfies Shape<RunOptions>);
+
+/** Validates `RunLinkOptions`. */
+export const linkOptionsSchema: z.ZodType = z.strictObject({
+  ...RUN_OPTIONS_SHAPE,
+  confirmPlan: callback,
+  onPublish: callback,
+  onResult: callback,
+} satisfies Shape<RunLinkOptions>);
 
 /** Validates the arguments of `cancelJob`. */
 export const cancelSchema: z.ZodType = z.strictObject({

@@ -4,7 +4,8 @@ import type { BatchOptions, BatchParameters } from "./batch/types.ts";
 import type { JobOptions } from "./steps/request/job-options.ts";
 import type { RunOptions, RunParameters } from "./types.ts";
 
-const JOB_OPTIONS: OptionNames<JobOptions> = {
+/** A job's terms. */
+export const JOB_OPTIONS: OptionNames<JobOptions> = {
   token: true,
   priceCeiling: true,
   bond: true,

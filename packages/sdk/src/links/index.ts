@@ -1,4 +1,5 @@
 // For Quorate's own packages. Any release may change these.
+// Pages import all of this on demand, so it leaves out `runLink`, which would add the job engine to each.
 
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "../chain/result-registry.ts";
 export { checkLinkResult } from "../verify/check-link.ts";
@@ -18,11 +19,23 @@ export {
   openLink,
 } from "../verify/read/read-link.ts";
 export { linkWording } from "../verify/verdict/link-wording.ts";
-export { announce, requireServed, uploadLink } from "./announce.ts";
-export { hasContactDetails, isDataPublic, planResult, type ResultPlan } from "./plan-result.ts";
+export { announce, uploadLink } from "./announce.ts";
+export { type AnnouncedLink, announceLink, hasPrivateFilters } from "./announce-link.ts";
+export { hasNamesake, type LinkNotes } from "./link-notes.ts";
+export {
+  findResult,
+  getLinkDraw,
+  getRecountWarning,
+  planLinkJob,
+  publishLinkJob,
+  replanLinkJob,
+} from "./link-steps.ts";
+export { organizerWording } from "./organizer-wording.ts";
+export { hasContactDetails, type PlannedJob, type ResultPlan } from "./plan-result.ts";
 export { type LinkedRewards, planRewardClaim, type RewardClaimPlan } from "./plan-reward-claim.ts";
-export { keepLink, publishResult } from "./publish-result.ts";
+export { publishResult } from "./publish-result.ts";
 export { findReward, type LinkedList, type OpenedRewardLink, openRewardLink } from "./reward-link.ts";
 export { claimReward } from "./rewards/claim-reward.ts";
 export { isProposalDue } from "./rewards/read-distributor.ts";
 export { type RewardToken, readRewardToken } from "./rewards/reward-token.ts";
+export type { LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";

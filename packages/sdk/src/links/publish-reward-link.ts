@@ -1,7 +1,6 @@
 import {
   concatBytes,
   FatalError,
-  isQuorateError,
   MAX_BLOCK_BYTES,
   type Request,
   requestTypes,
@@ -16,13 +15,13 @@ import { getRecordKey, isAccepted, MAX_RESULTS, readResultRecords, requireRegist
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { untilMined } from "../chain/sending/until-mined.ts";
 import type { Requester } from "../jobs/steps/index.ts";
-import { findApp } from "../queries/checks/find-app.ts";
 import { formatLink, generateLinkKey, type Link } from "../verify/parse/link.ts";
 import { encodeLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
 import { encodeRewardAnnouncement } from "../verify/parse/reward-announcement.ts";
 import { seal } from "../verify/parse/seal.ts";
 import { getKeptUntil, type LinkSource } from "../verify/read/read-link.ts";
 import { uploadLink } from "./announce.ts";
+import { chooseApp } from "./choose-app.ts";
 import { keepLink, type PublishClient, recordBlock } from "./publish-result.ts";
 import {
   fetchList,
@@ -211,17 +210,4 @@ function getEmptyRequest(requester: Address): Request {
   };
   const fields = requestTypes.Request.map(({ name, type }) => [name, zeros[type] ?? 0]);
   return { ...Object.fromEntries(fields), requester };
-}
-
-async function chooseApp(
-  { client, relays }: PublisherClient,
-  { app, signal }: PublishRewardLinkParameters,
-): Promise<string> {
-  if (app !== undefined) return app;
-  try {
-    return await findApp({ network: { chainId: client.chainId }, jobMarket: client.market, relays }, signal);
-  } catch (error) {
-    if (!isQuorateError(error, "APP_NOT_FOUND")) throw error;
-    return `${relays.urls[0]}/`;
-  }
 }

@@ -5,11 +5,11 @@ import { basename, resolve } from "node:path";
 import { isQuorateError, MAX_PACKAGE_BYTES, ownFiles, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
+import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
 import { toRelative } from "./project/disk.ts";
 import { toRealPath } from "./project/local-files.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
-import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadOptions, ProgramSource } from "./types.ts";
 

@@ -12,11 +12,11 @@ import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
 import { resolveLimits } from "../jobs/limits.ts";
 import { requireHolders } from "../jobs/origins/require-holders.ts";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
+import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
 import { readFiles } from "./ready-files.ts";
 import { type LoadedReady, withPreparedTables } from "./ready-tables.ts";
-import { resolveSettingAliases } from "./setting-aliases.ts";
 import type { LoadContext, ProgramSource } from "./types.ts";
 
 /** Makes the package of a ready program, with its settings and its table checked. */

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { extraFiles, type Program } from "@quorate/programs";
-import { resolveSettingAliases } from "./setting-aliases.ts";
+import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import type { ProgramSource } from "./types.ts";
 
 /**

@@ -1,35 +1,39 @@
 import { existsSync } from "node:fs";
 import { FatalError, isQuorateError, shellWord } from "@quorate/core/internal";
-import { drawTieOrder, findProgram, type Program, settingsOf, takesCandidates } from "@quorate/programs/internal";
+import { findProgram, takesCandidates } from "@quorate/programs/internal";
 import { parseTableMapping } from "@quorate/sdk/internal";
 import { findApp } from "@quorate/sdk/internal/checks";
 import {
-  announce,
+  type AnnouncedLink,
+  announceLink,
   encodeLinkFile,
   formatLink,
   getKeptUntil,
+  hasPrivateFilters,
   type LinkAnnouncement,
   type LinkClient,
   type LinkSource,
-  type OpenedLink,
   openLink,
+  parseLink,
   uploadLink,
 } from "@quorate/sdk/internal/links";
+import { withJobFileNames } from "@quorate/sdk/internal/node";
 import encodeQR from "qr";
 import type { Context } from "../../framework/context.ts";
 import { readJsonFile } from "../../input/json-file.ts";
 import { parseTableOptions, type TableOptions } from "../../input/table-options.ts";
-import { loadPackage } from "../../package/load-package.ts";
+import { parseSettings } from "../../package/load-package.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
-import { withoutData } from "../request/rules.ts";
+import { getRunStore } from "../../state/run-store.ts";
 import { requireWritableFile } from "../result/save-result.ts";
 import { describeKeptUntil, describeRules, toRulesJson } from "./describe-link.ts";
 import { getLinkClient } from "./link-client.ts";
-import { getPrivateMappingPath } from "./link-notes.ts";
+import { getPrivateMappingPath } from "./link-folder.ts";
 import { findLinkSource } from "./link-source.ts";
 
 type RuleOptions = TableOptions & { readonly set?: readonly string[]; readonly mapping?: string };
 type AnnounceOptions = RuleOptions & { readonly out?: string };
+type ShownLink = Pick<AnnouncedLink, "url" | "announcement" | "keptUntil"> & { readonly results: number };
 
 /** `quorate job announce`: makes a new link, or gives an existing one to the servers again. */
 export async function announceJob(
@@ -69,7 +73,8 @@ async function createLink(
   options: AnnounceOptions,
 ): Promise<void> {
   const { home, output, signal } = context;
-  const program = findProgram(subject, settingsOf(options.set ?? []));
+  const typed = parseSettings(options.set);
+  const program = findProgram(subject, typed);
   if (program === undefined)
     throw usage(`${subject} is neither a built-in ready program nor a link. For custom code, see quorate job rules.`);
   if (name === undefined) throw usage('Add a name for it, as in: quorate job announce draw "May raffle"');
@@ -79,41 +84,21 @@ async function createLink(
     );
 
   const table = readTableRules(options);
-  const settings = await readSettings(context, program, options);
+  const rules = { program: subject, name, settings: withJobFileNames(program, typed), ...table };
   const links = await getLinkClient(context);
-  const opened = await announce(links, { program, settings, ...table, requester: context.address(), name }, { signal });
+  const organizer = { requester: context.address(), app: await chooseApp(context, links) };
+  const client = { ...links, runStore: getRunStore(home) };
+  const announced = await announceLink(client, { ...rules, ...organizer }, { signal });
 
-  if (Object.values(table.mapping?.where ?? {}).some((filter) => filter.public === false)) {
-    safeWriteFile(getPrivateMappingPath(home, opened.link), `${JSON.stringify(table.mapping, null, 2)}\n`);
+  if (hasPrivateFilters(table.mapping)) {
+    safeWriteFile(getPrivateMappingPath(home, parseLink(announced.url)), `${JSON.stringify(table.mapping, null, 2)}\n`);
     output.warn("The link leaves out your private filters. To run its job on another machine, add your --mapping.");
   }
-  const warning = findMappingWarning(program, table);
-  if (warning !== undefined) output.warn(warning);
+  if (takesCandidates(program) && !typed.ties?.trim()) output.step("drew the order for ties by lot");
+  for (const warning of announced.warnings) output.warn(warning);
 
-  saveFile(opened, options);
-  await showLink(context, links, opened, options);
-}
-
-function findMappingWarning(program: Program, { mapping }: Pick<LinkAnnouncement, "mapping">): string | undefined {
-  if (mapping !== undefined) {
-    const weights = mapping.columns.ballots || mapping.columns.tickets;
-    if (!weights || mapping.decimal !== undefined) return undefined;
-    return (
-      `The mapping states no decimal mark. If ${JSON.stringify(weights)} has only numbers like 1,250 or 1.250, the ` +
-      "verdict will be amber. To avoid that, announce again with --decimal , or --decimal . and publish that link."
-    );
-  }
-
-  if (takesCandidates(program))
-    return (
-      "Without --mapping, only a BLT file, or a table with no other headings than 1, 2, 3 and so on, gets a green " +
-      "verdict. Nothing then settles second votes: every row counts. For a form's export, announce again with --mapping."
-    );
-  if (program.columns.length === 0) return undefined;
-  return (
-    `Without --mapping, your table needs exactly the columns in quorate program show ${program.name}@${program.version}. ` +
-    "Otherwise readers are warned that its columns were guessed."
-  );
+  saveFile(announced.file, options);
+  showLink(context, { ...announced, results: 0 }, options);
 }
 
 async function renewLink(context: Context, source: LinkSource, options: AnnounceOptions): Promise<void> {
@@ -125,28 +110,15 @@ async function renewLink(context: Context, source: LinkSource, options: Announce
   if (missing > 0) output.warn(`Results that neither the servers nor you have: ${missing}. Ask for a newer file.`);
 
   // The file matters most when the servers refuse the link.
-  saveFile(opened, options);
+  saveFile(encodeLinkFile(opened), options);
   await uploadLink(links.relays, opened, { signal });
-  await showLink(context, links, opened, options);
-}
 
-/** The settings as a job will have them, with an order for ties if the organizer gave none. */
-async function readSettings(
-  { home, output }: Context,
-  program: Program,
-  { set = [] }: RuleOptions,
-): Promise<LinkAnnouncement["settings"]> {
-  const { candidates = "", ties = "" } = settingsOf(set);
-  const drawsTies = takesCandidates(program) && ties.trim() === "";
-  const all = drawsTies ? [...set, `ties=${drawTieOrder(candidates)}`] : set;
-
-  const pkg = await loadPackage(`${program.name}@${program.version}`, withoutData(program, { set: all }), home, true);
-  if (drawsTies) output.step("drew the order for ties by lot");
-  for (const note of pkg.notes ?? []) output.warn(note);
-
-  const isPlaceholder = (name: string): boolean =>
-    pkg.isRehearsal === true && program.options.some((option) => option.name === name && option.comesLater);
-  return Object.fromEntries(Object.entries(settingsOf(pkg.manifest.args)).filter(([name]) => !isPlaceholder(name)));
+  const [app, keptUntil] = await Promise.all([
+    chooseApp(context, links),
+    getKeptUntil(links.relays, opened, { signal }),
+  ]);
+  const { link, announcement, results } = opened;
+  showLink(context, { url: formatLink(app, link), announcement, keptUntil, results: results.length }, options);
 }
 
 /** A link has a table's format only as part of its mapping. */
@@ -161,33 +133,23 @@ function readTableRules(options: RuleOptions): Pick<LinkAnnouncement, "mapping" 
   throw usage("To announce a table's format, add --mapping. In a terminal, job preview saves one for a sample table.");
 }
 
-function saveFile(opened: OpenedLink, { out }: AnnounceOptions): void {
-  if (out !== undefined) safeWriteFile(out, encodeLinkFile(opened), SHARED);
+function saveFile(file: string, { out }: AnnounceOptions): void {
+  if (out !== undefined) safeWriteFile(out, file, SHARED);
 }
 
-async function showLink(
-  context: Context,
-  links: LinkClient,
-  opened: OpenedLink,
-  { out }: AnnounceOptions,
-): Promise<void> {
-  const { output, signal } = context;
-  const { announcement, results } = opened;
-  const [app, keptUntil] = await Promise.all([
-    chooseApp(context, links),
-    getKeptUntil(links.relays, opened, { signal }),
-  ]);
-  const link = formatLink(app, opened.link);
+function showLink(context: Context, shown: ShownLink, { out }: AnnounceOptions): void {
+  const { output } = context;
+  const { url: link, announcement, results, keptUntil } = shown;
 
   const next = context.next(`job run ${shellWord(link)} --data FILE`);
-  output.result({ link, announcement: toRulesJson(announcement), results: results.length, keptUntil, file: out }, [
+  output.result({ link, announcement: toRulesJson(announcement), results, keptUntil, file: out }, [
     ...describeRules(announcement),
     encodeQR(link, "ascii"),
     link,
     "",
     describeKeptUntil(keptUntil),
     ...(out === undefined ? [] : [`Its file is ${out}. It shows as much as the link does, and can put it back.`]),
-    ...(results.length > 0 || !isOrganizer(context, announcement)
+    ...(results > 0 || !isOrganizer(context, announcement)
       ? []
       : ["Publish the link before you collect entries or votes. Afterward, run:", `  ${next}`]),
   ]);

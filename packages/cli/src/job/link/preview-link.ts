@@ -1,9 +1,9 @@
 import type { Package } from "@quorate/core";
-import { type LinkSource, openLink, planResult } from "@quorate/sdk/internal/links";
+import { type LinkSource, openLink, planLinkJob } from "@quorate/sdk/internal/links";
 import type { Context } from "../../framework/context.ts";
 import type { ProgramOptions } from "../../package/load-package.ts";
 import { getLinkClient } from "./link-client.ts";
-import { applyLink } from "./link-options.ts";
+import { toLinkFlags } from "./link-options.ts";
 
 /** The program and options of a link for `job preview`, and a check of its rules. Anyone may preview a link. */
 export async function preparePreview(
@@ -15,9 +15,9 @@ export async function preparePreview(
   const { requester } = opened.announcement;
 
   return {
-    ...applyLink(context.home, opened, typed),
+    ...toLinkFlags(context.home, opened, typed),
     async requireRules(pkg) {
-      const { warnings } = await planResult({ ...opened, results: [] }, { requester, pkg });
+      const { warnings } = await planLinkJob({ ...opened, results: [] }, { requester, pkg });
       for (const warning of warnings) context.output.warn(warning);
     },
   };

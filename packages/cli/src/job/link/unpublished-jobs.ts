@@ -1,5 +1,5 @@
 // The jobs that were requested for a link, and aren't on it yet. Only `job run LINK` checks and publishes them.
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Hex } from "@quorate/core/internal";
 import { safeWriteFile } from "../../state/atomic-write.ts";
@@ -17,14 +17,6 @@ export function forgetUnpublished(home: string, jobId: Hex): void {
 
 export function isUnpublished(home: string, jobId: Hex): boolean {
   return existsSync(join(getFolder(home), jobId));
-}
-
-export function listUnpublished(home: string, linkHash: Hex): readonly Hex[] {
-  const folder = getFolder(home);
-  const names = existsSync(folder) ? readdirSync(folder) : [];
-  return names
-    .filter((name): name is Hex => /^0x[0-9a-f]{64}$/.test(name))
-    .filter((jobId) => readFileSync(join(folder, jobId), "utf8") === linkHash);
 }
 
 /** The command that continues a job: its link's, or else the usual one. */

@@ -142,7 +142,7 @@ function getDraw(context: Context, name: string): AnnouncedDraw {
 }
 
 /** A job renames the file that a setting names, so the hash has to expect that name. */
-export function withoutData(ready: Program, options: ProgramOptions): ProgramOptions {
+function withoutData(ready: Program, options: ProgramOptions): ProgramOptions {
   const { set = [], data = [] } = options;
   const isAlias = (file: string): boolean =>
     !existsSync(file) && data.some((text) => text !== file && parseFile(text).name === file);

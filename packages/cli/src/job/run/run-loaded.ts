@@ -1,8 +1,7 @@
 // Takes the loaded job of `job run` to its result.
 import type { Package } from "@quorate/core";
 import type { FrontEnd } from "@quorate/sdk/internal/node";
-import type { RunOptions, RunOutput } from "@quorate/sdk/jobs";
-import { chooseToken } from "../../chain/token.ts";
+import { chooseToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { checkStartup } from "../../package/preview.ts";
 import { connectForJobs } from "../client.ts";
@@ -11,18 +10,28 @@ import { type LoadedJob, toJobRequest } from "../request/job-request.ts";
 import { confirm, type OpenOptions } from "../request/panel.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
-import { followRun, type Publication } from "./run.ts";
+import { followRun } from "./run.ts";
 import { stopForNotedJobs } from "./unmatched-jobs.ts";
 
 export type RunFlags = RequestOptions & OpenOptions & SecondPanelOptions & { readonly show?: "program" | "everything" };
 
-/** @param link Its `onPlan` gets the local result before anything is locked or paid, and may throw. */
-export async function runLoadedJob(
-  context: Context,
-  job: LoadedJob,
-  options: RunFlags,
-  link?: Publication & { onPlan(result: Uint8Array | undefined): Promise<void> },
-): Promise<void> {
+/** A loaded job as the connection takes it, and what `followRun` needs to show it. */
+export type PreparedRequest = {
+  readonly quorate: Awaited<ReturnType<typeof connectForJobs>>;
+  readonly request: ReturnType<typeof toJobRequest>;
+  readonly token: Token;
+  readonly options: RunFlags;
+  getPackage(): Promise<Package>;
+  /** Throws a run's error in the words of the flags. */
+  explain(error: unknown): never;
+};
+
+export async function runLoadedJob(context: Context, job: LoadedJob, options: RunFlags): Promise<void> {
+  const { quorate, request, explain, ...run } = await prepareRequest(context, job, options);
+  await followRun(context, quorate.client, { ...run, start: (call) => quorate.runJob(request, call).catch(explain) });
+}
+
+export async function prepareRequest(context: Context, job: LoadedJob, options: RunFlags): Promise<PreparedRequest> {
   const token = await chooseToken(context, options.token).catch((error: unknown) =>
     failAfterStartup(context, job, error),
   );
@@ -36,7 +45,6 @@ export async function runLoadedJob(
     ...request.frontEnd,
     async confirmPlan(plan, providers) {
       await stopForNotedJobs(context, quorate.client);
-      await link?.onPlan(plan.result?.kind === "ok" ? plan.result.output : undefined);
       await request.frontEnd.confirmPlan?.(plan, providers);
       if (request.draw === undefined) context.output.progress("uploading the package");
     },
@@ -46,13 +54,16 @@ export async function runLoadedJob(
     },
   };
 
-  const getPackage = async (): Promise<Package> => pkg;
-  const start = (call: RunOptions): Promise<RunOutput> =>
-    quorate.runJob({ ...request, ...repair, maxTotal, frontEnd }, call).catch((error: unknown) => {
+  return {
+    quorate,
+    request: { ...request, ...repair, maxTotal, frontEnd },
+    token,
+    options: { ...options, inputs: job.options.inputs },
+    getPackage: async () => pkg,
+    explain(error) {
       throw explainCap(error, options, token) ?? error;
-    });
-  const flags = { ...options, inputs: job.options.inputs };
-  await followRun(context, quorate.client, { token, options: flags, getPackage, start, publication: link });
+    },
+  };
 }
 
 function confirmLock(context: Context, options: RunFlags): Promise<void> {

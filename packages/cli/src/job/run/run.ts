@@ -134,7 +134,7 @@ export function parseWaits({
 }
 
 /** What continues a job: one of these commands with its ID, or a link's. */
-type Again = "open" | "resume" | Pick<Publication, "command">;
+type Again = "open" | "resume" | { readonly command: string };
 
 function suggestAgain(context: Context, again: Again, jobId: Hex): string {
   if (typeof again !== "string") return context.next(again.command);
@@ -161,24 +161,15 @@ export function getRunOptions(context: Context, token: Token, options: OpenOptio
   };
 }
 
-/** What a link adds to a run. */
-export type Publication = {
-  /** The command that continues it. */
-  readonly command: string;
-  readonly onRequested: (jobId: Hex) => void;
-  /** Called before each payment, and may throw. */
-  readonly beforePayment?: () => Promise<void>;
-  /** Called before the run counts as finished. Returns more fields for the JSON output. */
-  readonly publish: (client: JobClient, jobId: Hex) => Promise<object>;
-};
+/** What shows a run. Its `onResult` takes more members for the JSON output. */
+export type RunCall = Omit<RunOptions, "onResult"> & { onResult(result: RunOutput, more?: object): Promise<void> };
 
 /** Takes the run of an existing job to its result. */
-export async function continueRun(
+async function continueRun(
   context: Context,
   client: JobClient,
   jobId: Hex,
   options: OpenOptions & OutOptions,
-  publication?: Publication,
 ): Promise<void> {
   const run = await findRun(client.runStore, jobId);
   const token = await getJobToken(context, jobId);
@@ -189,7 +180,6 @@ export async function continueRun(
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
     start: (call) => resumeRun(client, jobId, { ...call, verify: false }),
-    publication,
   });
 }
 
@@ -206,12 +196,13 @@ export async function followRun(
     readonly getPackage: PackageSource;
     /** The job that an earlier command was interrupted in. */
     readonly resumed?: Hex;
-    readonly start: (options: RunOptions) => Promise<RunOutput>;
-    readonly publication?: Publication | undefined;
+    readonly start: (call: RunCall) => Promise<RunOutput | undefined>;
+    /** The command that continues a link's run. It has none to show if the link has its result already. */
+    readonly command?: string;
   },
 ): Promise<void> {
-  const { token, options, getPackage, publication } = run;
-  const again = publication ?? "resume";
+  const { token, options, getPackage, command } = run;
+  const again = command === undefined ? "resume" : { command };
   const call = getRunOptions(context, token, options, again);
   let jobId = run.resumed;
   let isResumed = jobId !== undefined;
@@ -221,34 +212,28 @@ export async function followRun(
   const onEvent: RunOptions["onEvent"] = (event) => {
     if ("jobId" in event) jobId = event.jobId;
     if (event.type === "resumed") isResumed = true;
-    if (event.type === "requested" || event.type === "resumed") {
-      saveInputs(context.home, event.jobId, options.inputs);
-      publication?.onRequested(event.jobId);
-    }
+    if (event.type === "requested" || event.type === "resumed") saveInputs(context.home, event.jobId, options.inputs);
     part = PHASE_AFTER[event.type] ?? part;
     call.onEvent?.(event);
     if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));
   };
-  const confirmPayment: RunOptions["confirm"] = async (proposal) => {
-    await publication?.beforePayment?.();
-    return (await call.confirm?.(proposal)) === true;
-  };
-  const onResult = async (result: RunOutput): Promise<void> => {
+  const onResult: RunCall["onResult"] = async (result, more) => {
     const { cost, pruned, dishonest, run } = result;
     const members = { cost, pruned, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
-    const published = await publication?.publish(client, result.jobId);
-    await deliverResult(() => showResult(context, result, options, getPackage, { ...members, ...published }));
+    await deliverResult(() => showResult(context, result, options, getPackage, { ...members, ...more }));
   };
 
   try {
-    const result = await run.start({ ...call, confirm: confirmPayment, onEvent, onResult });
+    const result = await run.start({ ...call, onEvent, onResult });
+    if (result === undefined) return;
+
     context.output.step(describeEnd(result, token));
     if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
     await reportDishonestProviders(context, result.run.attempts, options);
   } catch (error) {
     if (error instanceof OutputLost) return;
     if (jobId === undefined) {
-      const next = publication && context.next(publication.command);
+      const next = command && context.next(command);
       throw context.signal.aborted ? stoppedEarly(next) : advise(context, error, again);
     }
 
@@ -264,7 +249,7 @@ export async function followRun(
       context,
       advise(context, error, again),
       part,
-      publication?.command ?? chooseCommand(context.home, jobId, `job resume ${jobId}${out}`),
+      command ?? chooseCommand(context.home, jobId, `job resume ${jobId}${out}`),
     );
   }
 }

@@ -116,6 +116,8 @@ export type DraftLink = {
   readonly reading: RequestDraft["reading"];
   /** Whether it will show the data. Until the job starts, it's only set if the user has chosen. */
   readonly showsData?: boolean | undefined;
+  /** How many results it had when the job was started. */
+  readonly knownResults?: number | undefined;
 };
 
 /** What is packed. */

@@ -73,7 +73,7 @@ async function readyForm(
 
 /** A form that runs the job of an announcement's link. */
 export async function openLinkForm(client: LinkClient, part: string): Promise<Draft> {
-  const [{ openLink, parseLink }, { bindLink }] = await Promise.all([
+  const [{ encodeLinkFile, openLink, parseLink }, { bindLink }] = await Promise.all([
     import("@quorate/sdk/internal/links"),
     import("./link/bind-link.ts"),
   ]);
@@ -82,7 +82,8 @@ export async function openLinkForm(client: LinkClient, part: string): Promise<Dr
 
   const { name, version } = opened.announcement.program;
   const { draft, files } = await readyForm(`${name}@${version}`, undefined);
-  return { draft: { ...draft, ...bindLink(opened) }, files };
+  const file = encodeLinkFile({ ...opened, results: [] });
+  return { draft: { ...draft, ...bindLink({ ...opened, file }) }, files };
 }
 
 /** A program in a link: what somebody wrote, without any data. */

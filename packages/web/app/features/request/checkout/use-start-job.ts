@@ -26,7 +26,7 @@ export function useStartJob({ stored, ready, linked, live, tried }: Order): Star
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
     }
     const plan = await linked?.confirm();
-    const link = draft.link && { ...draft.link, showsData: plan?.showsData };
+    const link = draft.link && { ...draft.link, ...plan };
 
     const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();

@@ -1,4 +1,12 @@
-import { formatLinkPart, openLink, parseLinkFile, publishResult } from "@quorate/sdk/internal/links";
+import { isQuorateError } from "@quorate/core";
+import {
+  findResult,
+  formatLinkPart,
+  getRecountWarning,
+  openLink,
+  parseLinkFile,
+  publishLinkJob,
+} from "@quorate/sdk/internal/links";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useMemo } from "react";
 import type { Hex } from "viem";
@@ -8,13 +16,13 @@ import { useAttention } from "../../../lib/attention.ts";
 import { LinkSharing } from "../../../parts/link-sharing.tsx";
 import { routes } from "../../../routes.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
-import { Button, ButtonLink, Card, ErrorNote, Wait } from "../../../ui/index.ts";
+import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import type { RequestDraft } from "../draft.ts";
 
 /** Puts a job's result on the link that it was run for. */
 export default function PublishCard({
   jobId,
-  link: { file, showsData = false },
+  link: { file, showsData = false, knownResults = 0 },
   firstJobId,
 }: {
   readonly jobId: Hex;
@@ -32,17 +40,20 @@ export default function PublishCard({
     structuralSharing: false,
     queryFn: ({ signal }) => openLink(context, source, { signal }),
   });
-  const publishing = useMutation({ mutationFn: () => publishResult(context, source, { jobId, showsData }) });
+  const publishing = useMutation({
+    mutationFn: (known: number) => publishLinkJob(context, source, { jobId, showsData, knownResults: known }),
+    onError: () => void reading.refetch(),
+  });
   const { mutate: publish, isPending } = publishing;
   useAttention(isPending);
 
   const canSend = jobClient.client.wallet !== undefined;
   useEffect(() => {
-    if (canSend && takeTurnToPublish(firstJobId)) publish();
-  }, [canSend, firstJobId, publish]);
+    if (canSend && takeTurnToPublish(firstJobId)) publish(knownResults);
+  }, [canSend, firstJobId, knownResults, publish]);
 
   const opened = publishing.data ?? reading.data;
-  const isPublished = opened?.results.some((result) => result.state === "found" && result.jobId === jobId);
+  const isPublished = opened && findResult(opened, jobId);
   if (opened !== undefined && isPublished && !isPending) {
     return (
       <Card title="Your link shows this result">
@@ -53,6 +64,10 @@ export default function PublishCard({
     );
   }
 
+  const results = opened?.results.length ?? 0;
+  // The warning below explains that refusal.
+  const error = isQuorateError(publishing.error, "RUN_DECLINED") ? null : publishing.error;
+
   const renderAction = (): ReactNode => {
     if (isPending) return <Wait>Publishing it once the payment is final. Keep this page open</Wait>;
     if (reading.isPending) return <Wait>Opening the link</Wait>;
@@ -60,7 +75,7 @@ export default function PublishCard({
 
     return (
       <div className="row">
-        <Button kind="primary" onPress={() => publish()}>
+        <Button kind="primary" onPress={() => publish(results)}>
           Publish the result
         </Button>
         <ButtonLink href={routes.link(formatLinkPart(source))}>Open the link</ButtonLink>
@@ -72,7 +87,12 @@ export default function PublishCard({
     <Card title="Your link doesn't show this result yet">
       <div className="stack">
         <p className="soft small">One more transaction lists it for every reader. That costs only gas.</p>
-        {publishing.error !== null && <ErrorNote error={publishing.error} />}
+        {opened !== undefined && results > knownResults && (
+          <Note tone="warn">
+            <p>{getRecountWarning(opened.announcement)}</p>
+          </Note>
+        )}
+        {error !== null && <ErrorNote error={error} />}
         {renderAction()}
       </div>
     </Card>

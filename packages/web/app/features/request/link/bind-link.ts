@@ -1,11 +1,11 @@
 import { argumentsOf } from "@quorate/programs";
 import { getFormatOptions } from "@quorate/sdk/internal";
-import { encodeLinkFile, isDraw, type OpenedLink } from "@quorate/sdk/internal/links";
+import { type AnnouncedLink, isDraw, parseLinkFile } from "@quorate/sdk/internal/links";
 import type { RequestDraft } from "../draft.ts";
 
 /** What a form takes from the link that its result is for. */
-export function bindLink(opened: OpenedLink): Partial<RequestDraft> {
-  const { program, name, settings, mapping, keepLines, skipLines } = opened.announcement;
+export function bindLink({ announcement, file }: Pick<AnnouncedLink, "announcement" | "file">): Partial<RequestDraft> {
+  const { program, name, settings, mapping, keepLines, skipLines } = announcement;
   const reading = {
     ...getFormatOptions({ mapping }),
     ...(keepLines && { keepLines }),
@@ -13,7 +13,7 @@ export function bindLink(opened: OpenedLink): Partial<RequestDraft> {
   };
 
   return {
-    link: { hash: opened.link.hash, file: encodeLinkFile({ ...opened, results: [] }), mapping, reading },
+    link: { hash: parseLinkFile(file).hash, file, mapping, reading },
     args: argumentsOf(settings).join("\n"),
     label: name,
     reading,

@@ -1,8 +1,17 @@
 import { isQuorateError } from "@quorate/core";
-import { announce, formatLinkPart, isDraw, type OpenedLink } from "@quorate/sdk/internal/links";
+import {
+  announceLink,
+  formatLinkPart,
+  hasNamesake,
+  isDraw,
+  type OpenedLink,
+  organizerWording,
+} from "@quorate/sdk/internal/links";
+import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
 import { useSession } from "../../../connection/index.ts";
+import { runStore } from "../../../data/stores.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { LinkRules } from "../../../parts/link-rules.tsx";
 import { LinkSharing } from "../../../parts/link-sharing.tsx";
@@ -35,11 +44,12 @@ export function CreateLink({
   const isNamed = name.trim() !== "";
 
   const create = async (requester: Address): Promise<void> => {
-    const opened = await announce({ client, relays }, { requester, name, program, settings, ...shown?.announced });
+    const rules = { program: `${program.name}@${program.version}`, name, settings, ...shown?.announced };
+    const announced = await announceLink({ client, relays, runStore }, { ...rules, requester, app: location.origin });
 
     // A sample must not become the link's first count.
     if (!isDrawing) stored.changeFiles({ ...stored.latest().files, data: [] });
-    stored.change(bindLink(opened));
+    stored.change(bindLink(announced));
     await stored.flush();
   };
 
@@ -91,6 +101,7 @@ export function BoundLink({ stored, linked }: { readonly stored: StoredDraft; re
         <>
           {plan?.published !== undefined && <Published opened={opened} />}
           <UnpublishedJob opened={opened} />
+          <Namesake opened={opened} />
           <LinkSharing opened={opened} />
           <Disclosure title="The announced rules">
             <LinkRules announcement={opened.announcement} />
@@ -104,6 +115,22 @@ export function BoundLink({ stored, linked }: { readonly stored: StoredDraft; re
         </Button>
       </div>
     </div>
+  );
+}
+
+function Namesake({ opened }: { readonly opened: OpenedLink }): ReactNode {
+  const { data: isShared } = useQuery({
+    queryKey: ["namesake", opened.link.hash],
+    gcTime: 0,
+    networkMode: "always",
+    queryFn: () => hasNamesake(runStore, opened),
+  });
+  if (!isShared || opened.results.length > 0) return undefined;
+
+  return (
+    <Note tone="warn">
+      <p>{organizerWording.sameName}</p>
+    </Note>
   );
 }
 

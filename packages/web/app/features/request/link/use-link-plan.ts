@@ -1,7 +1,7 @@
-import type { OpenedLink, ResultPlan } from "@quorate/sdk/internal/links";
+import type { OpenedLink, PlannedJob, ResultPlan } from "@quorate/sdk/internal/links";
 import { useQuery } from "@tanstack/react-query";
 import { useSession } from "../../../connection/index.ts";
-import type { Parts, RequestDraft } from "../draft.ts";
+import type { DraftLink, Parts, RequestDraft } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
 import { requireAsShown } from "../payment/link-payment.ts";
 
@@ -14,8 +14,10 @@ export type LinkPlan = {
   readonly obstacle: Obstacle | undefined;
   readonly retry: () => void;
   /** Reads the link again, just before a list is locked or a job is paid. Throws unless the screen was still right. */
-  readonly confirm: () => Promise<ResultPlan>;
+  readonly confirm: () => Promise<ConfirmedPlan>;
 };
+
+type ConfirmedPlan = Pick<DraftLink, "showsData" | "knownResults">;
 
 type Job = {
   readonly parts: Parts | undefined;
@@ -41,10 +43,8 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
   });
   const opened = opening.data;
 
-  const makePlan = async (current: OpenedLink, pkg: Parts): Promise<ResultPlan> => {
-    const { planResult } = await loadLinks();
-    const requester = account?.address ?? current.announcement.requester;
-    return await planResult(current, { requester, pkg, output, showsData: link?.showsData });
+  const toJob = ({ announcement }: OpenedLink, pkg: Parts): PlannedJob => {
+    return { requester: account?.address ?? announcement.requester, pkg, output, showsData: link?.showsData };
   };
   const planning = useQuery({
     queryKey: ["plan", link?.hash, opening.dataUpdatedAt, account?.address, key, output?.length, link?.showsData],
@@ -53,7 +53,10 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
     gcTime: 0,
     networkMode: "always",
     structuralSharing: false,
-    queryFn: () => makePlan(opened as OpenedLink, parts as Parts),
+    async queryFn() {
+      const { planLinkJob } = await loadLinks();
+      return await planLinkJob(opened as OpenedLink, toJob(opened as OpenedLink, parts as Parts));
+    },
   });
   if (link === undefined) return undefined;
 
@@ -66,13 +69,17 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
     return plan === undefined ? { label: "Comparing it with your link" } : undefined;
   };
 
-  const confirm = async (): Promise<ResultPlan> => {
-    const { data } = await opening.refetch({ throwOnError: true });
-    const current = requireAsShown(data && parts && (await makePlan(data, parts)), plan);
-
-    const { requireServed } = await loadLinks();
-    await requireServed(relays, data as OpenedLink);
-    return current;
+  const confirm = async (): Promise<ConfirmedPlan> => {
+    const { parseLinkFile, replanLinkJob } = await loadLinks();
+    try {
+      const job = opened && parts && toJob(opened, parts);
+      const current = job && (await replanLinkJob({ client, relays }, parseLinkFile(link.file), job));
+      const { showsData } = requireAsShown(current?.plan, plan);
+      return { showsData, knownResults: current?.opened.results.length };
+    } catch (error) {
+      void opening.refetch();
+      throw error;
+    }
   };
 
   return { opened, plan, error, obstacle: getObstacle(), retry: () => void opening.refetch(), confirm };

@@ -8,7 +8,7 @@ import type { ResultPlan } from "@quorate/sdk/internal/links";
  */
 export function requireAsShown(current: ResultPlan | undefined, shown: ResultPlan | undefined): ResultPlan {
   const isNew = current !== undefined && current.published === undefined;
-  if (isNew && current.warnings.join() === shown?.warnings.join()) return current;
+  if (isNew && shown !== undefined && current.warnings.every((each) => shown.warnings.includes(each))) return current;
 
   throw new FatalError("FORM_INCOMPLETE", "The link has just received a result. You haven't paid. Check it first.");
 }

@@ -1,0 +1,291 @@
+// Takes a link's job to its published result.
+//
+// Nobody pays twice: a call holds its link's lock, and notes its job under the hash of the data before it pays. A later
+// call with that data continues the noted job, whatever its terms are, and whichever command finished it.
+import { FatalError, isQuorateError, type Package, readProgramResult, waitForLock } from "@quorate/core/internal";
+import type { Hex } from "viem";
+import { requireAccount } from "../chain/sending/send-call.ts";
+import { toPackage } from "../common/encode-files.ts";
+import { withPlainJson } from "../common/with-plain-json.ts";
+import type { JobClient } from "../jobs/client.ts";
+import { finishJob } from "../jobs/finish-job.ts";
+import { runLocally } from "../jobs/local-run.ts";
+import type { JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
+import { isUnpaid, resumeRun } from "../jobs/run-job.ts";
+import { findRun } from "../jobs/storage/run-record.ts";
+import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
+import { withJob } from "../jobs/with-job.ts";
+import { isDraw } from "../verify/parse/announcement.ts";
+import { parseLink } from "../verify/parse/link.ts";
+import { encodeLinkFile, isLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
+import { getKeptUntil, type LinkSource, type OpenedLink, openLink } from "../verify/read/read-link.ts";
+import {
+  getJobNoteKey,
+  getLinkKey,
+  type LinkNotes,
+  listJobNotes,
+  openLinkNotes,
+  readJobNote,
+  saveJobNote,
+} from "./link-notes.ts";
+import { findResult, planLinkJob, publishLinkJob, replanLinkJob } from "./link-steps.ts";
+import { isDataPublic, type PlannedJob, type ResultPlan } from "./plan-result.ts";
+import { keepLink } from "./publish-result.ts";
+import type { LinkChoice, LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";
+
+/** A link, and how its caller loads the job. */
+export type LinkJob = LinkChoice & {
+  /** Its job is compared with the link before anything is locked or paid. */
+  readonly load: (opened: OpenedLink, notes: LinkNotes) => Promise<JobDraft>;
+  readonly warn: (message: string) => void;
+  /** Default: in the client's run store. */
+  readonly notes?: LinkNotes | undefined;
+};
+
+type LinkRun = {
+  readonly client: JobClient;
+  readonly source: LinkSource;
+  readonly notes: LinkNotes;
+  readonly job: PlannedJob;
+  readonly options: RunLinkOptions;
+  readonly warn: LinkJob["warn"];
+  plan: ResultPlan;
+  /** How many results the link had when this call's plan was confirmed. */
+  knownResults?: number;
+};
+
+type Published = NonNullable<ResultPlan["published"]>;
+
+const POLL_MS = 250;
+
+/** Ends a run whose local result turns out to be on the link. */
+class AlreadyPublished extends Error {
+  readonly opened: OpenedLink;
+  readonly result: Published;
+
+  constructor(opened: OpenedLink, result: Published) {
+    super();
+    this.opened = opened;
+    this.result = result;
+  }
+}
+
+/** What the connection's `runLink` and a browser's share. */
+export async function runLinkJob(client: JobClient, job: LinkJob, options: RunLinkOptions): Promise<RunLinkOutput> {
+  const source = isLinkFile(job.link) ? parseLinkFile(job.link) : parseLink(job.link);
+  const tryLock = () => client.runStore.lock(getLinkKey(source));
+
+  let unlock = await tryLock();
+  if (unlock === undefined) job.warn("Another call is running this link, so this one waits for it.");
+  unlock ??= await waitForLock(tryLock, POLL_MS, options.signal);
+
+  try {
+    return await runLocked(client, source, job, options);
+  } finally {
+    await unlock();
+  }
+}
+
+async function runLocked(
+  client: JobClient,
+  source: LinkSource,
+  { load, shows, warn, notes = openLinkNotes(client.runStore, source) }: LinkJob,
+  options: RunLinkOptions,
+): Promise<RunLinkOutput> {
+  const { signal } = options;
+  const opened = await openLink(client, source, { signal });
+  const draft = await load(opened, notes);
+  const pkg = toPackage(draft.package);
+
+  const note = await readJobNote(notes, getJobNoteKey(pkg));
+  const showsData = parseShows(opened, pkg, shows) ?? note?.showsData;
+  const job = { requester: requireAccount(client.client).address, pkg, showsData };
+  const run: LinkRun = { client, source, notes, job, options, warn, plan: await planLinkJob(opened, job) };
+  if (run.plan.published !== undefined) return await keepPublished(run, opened, run.plan.published);
+
+  const paidJobId = note && (await findPaidJob(run, note.jobId));
+  const published = findResult(opened, paidJobId);
+  if (published !== undefined) return await keepPublished(run, opened, published);
+  if (paidJobId !== undefined) return await followJob(run, (call) => continueJob(client, paidJobId, call));
+
+  try {
+    // Where a link hides its data, only the local result tells whether it has this count already.
+    return await startJob(run, opened.results.length > 0 ? { ...draft, localRun: draft.localRun || true } : draft);
+  } catch (error) {
+    if (!(error instanceof AlreadyPublished)) throw error;
+    return await keepPublished(run, error.opened, error.result);
+  }
+}
+
+async function continueJob(client: JobClient, jobId: Hex, call: RunOptions): Promise<RunOutput> {
+  call.onEvent?.({ type: "resumed", jobId, run: (await findRun(client.runStore, jobId)) as Run });
+  return await resumeRun(client, jobId, { verify: false, ...call });
+}
+
+function startJob(run: LinkRun, draft: JobDraft): Promise<RunLinkOutput> {
+  const { client, job, options } = run;
+  const hooks: PrepareHooks = {
+    ...draft.hooks,
+    async confirmPlan(plan, providers) {
+      await confirmPlan(run, plan.result?.kind === "ok" ? plan.result.output : undefined);
+      await draft.hooks?.confirmPlan?.(plan, providers);
+    },
+  };
+  const planned = { ...draft, hooks };
+
+  // A request that an earlier call left unpaid is continued without a preparation.
+  const beforePayment = async (): Promise<void> => {
+    if (run.knownResults !== undefined) return;
+
+    const runsHere = draft.localRun !== false && draft.draw === undefined;
+    const local = runsHere ? await runLocally(client, job.pkg, options.signal) : undefined;
+    await confirmPlan(run, local?.kind === "ok" ? local.output : undefined);
+  };
+
+  const start = (call: RunOptions): Promise<RunOutput> =>
+    withJob(client, { ...planned, load: async () => planned }, { ...call, opensNow: true }, (session) =>
+      finishJob(session, call),
+    );
+  return followJob(run, start, beforePayment);
+}
+
+/** Notes a run's jobs, and publishes its result before the run counts as finished. */
+async function followJob(
+  run: LinkRun,
+  start: (call: RunOptions) => Promise<RunOutput>,
+  beforePayment?: () => Promise<void>,
+): Promise<RunLinkOutput> {
+  const { confirmPlan: _confirmPlan, onPublish: _onPublish, onResult, ...call } = run.options;
+
+  // Events can't be awaited. So their notes are queued, and a payment waits for its own.
+  let noted = Promise.resolve();
+  const note = (jobId: Hex): Promise<void> => {
+    const { showsData } = run.plan;
+    const saved = noted.then(() => saveJobNote(run.notes, getJobNoteKey(run.job.pkg), { jobId, showsData }));
+    noted = saved.catch(() => {});
+    return saved;
+  };
+
+  let output: RunLinkOutput | undefined;
+  const job = await start({
+    ...call,
+    onEvent(event) {
+      if (event.type === "requested" || event.type === "resumed") void note(event.jobId);
+      call.onEvent?.(event);
+    },
+    async confirm(proposal) {
+      await beforePayment?.();
+      await note(proposal.jobId);
+      return (await call.confirm?.(proposal)) !== false;
+    },
+    async onResult(result) {
+      await note(result.jobId);
+      output = await toOutput(run, await publish(run, result.jobId), result, result);
+      await onResult?.(output);
+    },
+  }).finally(() => noted);
+  return withPlainJson({ ...(output as RunLinkOutput), job });
+}
+
+/** @param output The local result. */
+async function confirmPlan(run: LinkRun, output: Uint8Array | undefined): Promise<void> {
+  const { client, source, job, options } = run;
+  const { opened, plan } = await replanLinkJob(client, source, { ...job, output, signal: options.signal });
+  if (plan.published !== undefined) throw new AlreadyPublished(opened, plan.published);
+  run.plan = plan;
+
+  const isDrawn = isDraw(opened.announcement.program);
+  const isRecount = opened.results.length > 0;
+  const next = isDrawn && opened.lockedAt === undefined ? "lock" : "pay";
+  const warnings = [...(await describePaidJobs(run, opened)), ...plan.warnings];
+
+  if (!(await ask(run, { next, warnings, isRecount, preview: isDrawn ? undefined : output }))) {
+    const advice = isRecount ? " The link has another result. To add this one beside it, agree in confirmPlan." : "";
+    throw new FatalError("RUN_DECLINED", `This call locked and paid nothing.${advice}`);
+  }
+  run.knownResults = opened.results.length;
+}
+
+async function ask({ options, plan, warn }: LinkRun, question: Omit<LinkPlan, "showsData">): Promise<boolean> {
+  for (const warning of question.warnings) warn(warning);
+
+  const answer = await options.confirmPlan?.({ ...question, showsData: plan.showsData });
+  return question.isRecount ? answer === true : answer !== false;
+}
+
+/** A paid job with the same data would have been continued, so these have other data. */
+async function describePaidJobs(run: LinkRun, opened: OpenedLink): Promise<readonly string[]> {
+  const notes = await listJobNotes(run.notes);
+  const paid = await Promise.all(notes.map(({ jobId }) => findPaidJob(run, jobId)));
+
+  return paid
+    .filter((jobId) => jobId !== undefined && findResult(opened, jobId) === undefined)
+    .map(
+      (jobId) =>
+        `You've already paid for job ${jobId}, which has other data and isn't on the link yet. ` +
+        "To publish that one instead of paying again, run the link with its data.",
+    );
+}
+
+/** The latest job of a run that has its result or may still get one. Undefined if it's unpaid, or has failed for good. */
+async function findPaidJob({ client, options }: LinkRun, jobId: Hex): Promise<Hex | undefined> {
+  const run = await findRun(client.runStore, jobId);
+  const [first, last] = [run?.attempts[0], run?.attempts.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  if (last.end?.outcome === "result") return last.jobId;
+
+  return run?.finishedAt !== undefined || (await isUnpaid(client, first, options.signal)) ? undefined : last.jobId;
+}
+
+async function publish(run: LinkRun, jobId: Hex): Promise<OpenedLink> {
+  const { client, source, plan, knownResults = 0, warn } = run;
+  const { signal, onPublish } = run.options;
+
+  try {
+    return await publishLinkJob(client, source, {
+      jobId,
+      showsData: plan.showsData,
+      knownResults,
+      confirmRecount: (warning) =>
+        ask(run, { next: "publish", warnings: [warning], isRecount: true, preview: undefined }),
+      onPublishing: () => onPublish?.("waiting"),
+      onRecording: () => onPublish?.("recording"),
+      signal,
+    });
+  } catch (error) {
+    if (!signal?.aborted && isQuorateError(error))
+      warn(`Job ${jobId} has its result. To publish it, run the link again with the same data. You won't pay twice.`);
+    throw error;
+  }
+}
+
+/** The call that published it may have stopped before the servers granted their year. */
+async function keepPublished(run: LinkRun, opened: OpenedLink, result: Published): Promise<RunLinkOutput> {
+  const { signal, onResult } = run.options;
+  await keepLink(run.client, opened, signal);
+
+  const output = await toOutput(run, opened, { jobId: result.jobId, bytes: result.certificate.result });
+  await onResult?.(output);
+  return output;
+}
+
+async function toOutput(
+  { client, options: { signal } }: LinkRun,
+  opened: OpenedLink,
+  { jobId, bytes }: Pick<RunOutput, "jobId" | "bytes">,
+  job?: RunOutput,
+): Promise<RunLinkOutput> {
+  const text = new TextDecoder().decode(readProgramResult(bytes).output);
+  const keptUntil = await getKeptUntil(client.relays, opened, { signal });
+  return withPlainJson({ jobId, bytes, text, job, file: encodeLinkFile(opened), keptUntil });
+}
+
+/** Whether the caller asks for the data to be shown. Undefined if they don't say. */
+function parseShows({ announcement }: OpenedLink, pkg: Package, shows: LinkChoice["shows"]): boolean | undefined {
+  if (shows === "everything" && announcement.program.name === "stv" && !isDataPublic(pkg))
+    throw new FatalError(
+      "LINK_RULES_DIFFER",
+      "These ballots could identify voters, and the link didn't announce them as public, so it can't show everything.",
+    );
+  return shows && shows === "everything";
+}

@@ -1,0 +1,163 @@
+// Announcing and running a link through the SDK's public calls, on a market with a relay and providers.
+import assert from "node:assert/strict";
+import { after, before, describe, it, type TestContext } from "node:test";
+import { type Connection, connect, type LinkPlan, type RunEvent } from "@quorate/sdk";
+import { checkLinkResult, openLink, parseLink } from "@quorate/sdk/internal/links";
+import { announceLink, runLink } from "@quorate/sdk/links";
+import { privateKeyToAccount } from "viem/accounts";
+import { temporaryFolder } from "./fixture.ts";
+import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
+
+const COUNT = { program: "stv", settings: { winners: "1", candidates: "Ada;Bo;Cy" } };
+const BALLOTS = "1,2\nBo,Ada\nAda,Bo\nAda,\nAda,Cy\nCy,Bo\n";
+const EXPORT = "Timestamp,Your name,Email\n2027-01-02,Ada,ada@club.example\n2027-01-03,Bo,bo@club.example\n";
+const MAPPING = { version: 1, columns: { name: "Your name" }, ignore: ["Timestamp", "Email"] } as const;
+
+const withTable = (link: string, text: string) => ({ link, files: { "table.csv": text }, maxPrice: "1", spares: 0 });
+
+describe("a link through the SDK", () => {
+  let market: RelayMarket;
+  before(async () => {
+    market = await startRelayMarket({ hasBeacon: true });
+  });
+  after(() => market.stop());
+
+  async function open(t: TestContext, home?: string): Promise<Connection> {
+    const wallet = privateKeyToAccount(market.privateKey);
+    return connect({ network: market.network, wallet, home: home ?? (await temporaryFolder(t)), onWarning() {} });
+  }
+  const countSent = ({ address }: Connection) => market.chain.public.getTransactionCount({ address });
+  const countJobs = async ({ client }: Connection) => (await client.requester.listJobs()).length;
+
+  /** A beacon's round comes with the chain's time. */
+  function passTime(t: TestContext): void {
+    const mining = setInterval(() => void market.chain.test.mine({ blocks: 1, interval: 5 }), 500);
+    t.after(() => clearInterval(mining));
+  }
+
+  /** What a reader gets for each result: its job, and its caveats. */
+  async function read({ client }: Connection, url: string) {
+    const opened = await openLink(client, parseLink(url));
+    const { chainId, market: address, rpc } = market.network;
+    const found = opened.results.filter((result) => result.state === "found");
+
+    return await Promise.all(
+      found.map(async (result) => {
+        const { verdict, caveats } = await checkLinkResult(opened, result, {
+          accepts: { chainId, market: address },
+          rpc,
+          knownProviders: market.providers,
+        });
+        assert.equal(verdict, "accepted");
+        return { jobId: result.jobId, caveats: caveats.map(({ id }) => id) };
+      }),
+    );
+  }
+
+  it("counts an election once, however its call is stopped and repeated", async (t) => {
+    const home = await temporaryFolder(t);
+    const first = await open(t, home);
+    const { url, announcement } = await first.announceLink({ ...COUNT, name: "Board" });
+    assert.deepEqual(announcement.settings.ties?.split("; ").sort(), ["Ada", "Bo", "Cy"]);
+
+    const request = withTable(url, BALLOTS);
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+    await assert.rejects(first.runLink(request, { signal: stop.signal, onEvent }), { name: "AbortError" });
+
+    // Other terms make another run of `runJob`, but not of a link.
+    const second = await open(t, home);
+    const repeat = () => second.runLink({ ...request, spares: 1 }, { confirm: () => assert.fail("it's paid for") });
+    const results = await Promise.all([repeat(), repeat()]);
+    const [{ jobId, text }] = results;
+    assert.deepEqual(results.map(({ job }) => job === undefined).sort(), [false, true]);
+    assert.deepEqual([await read(second, url), await countJobs(second)], [[{ jobId, caveats: [] }], 1]);
+
+    const elsewhere = await (await open(t)).runLink(request);
+    assert.deepEqual([elsewhere.jobId, elsewhere.text, elsewhere.job], [jobId, text, undefined]);
+  });
+
+  it("adds a recount only if the caller agrees to it", async (t) => {
+    const quorate = await open(t);
+    const { url } = await quorate.announceLink({ ...COUNT, name: "Council" });
+    await quorate.runLink(withTable(url, BALLOTS));
+
+    const recount = withTable(url, `${BALLOTS}Bo,Cy\n`);
+    await assert.rejects(quorate.runLink(recount), { code: "RUN_DECLINED" });
+    assert.equal(await countJobs(quorate), 1);
+
+    const { warnings } = await quorate.runLink(recount, { confirmPlan: ({ isRecount }) => isRecount });
+    assert.match(warnings.join(), /can reveal how someone voted/);
+    assert.equal((await read(quorate, url)).length, 2);
+  });
+
+  it("refuses another rule, a lost private filter and an unknown option before any transaction", async (t) => {
+    const quorate = await open(t);
+    const sent = await countSent(quorate);
+    const rules = { ...COUNT, name: "Jury" };
+    const request = withTable((await quorate.announceLink(rules)).url, BALLOTS);
+    const differs = { code: "LINK_RULES_DIFFER", message: /settings differ.*winners/ };
+    await assert.rejects(quorate.runLink({ ...request, settings: { winners: "2" } }), differs);
+
+    const mapping = {
+      ...MAPPING,
+      ignore: ["Timestamp"],
+      where: { Email: { keep: ["bo@club.example"], public: false } },
+    };
+    const { url } = await quorate.announceLink({ program: "draw", name: "Members", mapping });
+    await assert.rejects(quorate.runLink(withTable(url, EXPORT)), { code: "LINK_RULES_DIFFER", message: /private/ });
+
+    const terms = { link: request.link, data: BALLOTS, options: { token: market.chain.token, priceCeiling: 1n } };
+    for (const call of [
+      () => quorate.announceLink({ ...rules, setting: {} } as never),
+      () => quorate.announceLink(rules, { timeoutMs: 1 } as never),
+      () => quorate.runLink({ ...request, shows: "data" } as never),
+      () => quorate.runLink({ ...request, program: "draw" } as never),
+      () => quorate.runLink(request, { confirmPlans() {} } as never),
+      () => runLink(quorate.client, { ...terms, options: { ...terms.options, seat: 5 } } as never),
+    ])
+      await assert.rejects(call, { code: "INVALID_OPTIONS" });
+    assert.deepEqual([await countSent(quorate), await countJobs(quorate)], [sent, 0]);
+
+    const again = await quorate.announceLink({ ...rules, name: "JURY" });
+    assert.match(again.warnings.join(), /another link with this name/);
+  });
+
+  it("warns of an amber draw before its lock, and draws once the list follows the advice", async (t) => {
+    const quorate = await open(t);
+    const { url } = await quorate.announceLink({ program: "draw", name: "May raffle", settings: { winners: "1" } });
+    const sent = await countSent(quorate);
+
+    const plans: LinkPlan[] = [];
+    const confirmPlan = (plan: LinkPlan): boolean => plans.push(plan) > 1;
+    await assert.rejects(quorate.runLink(withTable(url, EXPORT), { confirmPlan }), { code: "RUN_DECLINED" });
+    assert.match(plans[0]?.warnings.join() ?? "", /Readers will be warned that .* only these headings: name\./);
+    assert.deepEqual([plans[0]?.next, await countSent(quorate)], ["lock", sent]);
+
+    passTime(t);
+    const request = withTable(url, "name\nAda\nBo\n");
+    const { jobId } = await quorate.runLink(request, { confirmPlan });
+    assert.doesNotMatch(plans[1]?.warnings.join() ?? "", /table/);
+    assert.deepEqual([(await quorate.runLink(request)).jobId, plans.length, await countJobs(quorate)], [jobId, 2, 1]);
+  });
+
+  it("runs a count and a form's draw with a client of one's own, and shows no unused column", async (t) => {
+    const quorate = await open(t);
+    const { client } = quorate;
+    const options = { token: market.chain.token, priceCeiling: 1_000_000n, spares: 0 };
+
+    const count = await announceLink(client, { ...COUNT, name: "Committee" });
+    const { jobId } = await runLink(client, { link: count.file, data: BALLOTS, options });
+    assert.deepEqual(await read(quorate, count.url), [{ jobId, caveats: [] }]);
+
+    passTime(t);
+    const rules = { program: "draw", name: "June raffle", settings: { winners: "1" }, mapping: MAPPING };
+    const draw = await announceLink(client, rules);
+    const { text, warnings, job } = await runLink(client, { link: draw.url, data: EXPORT, options });
+    assert.match(text, /Ada|Bo/);
+    assert.doesNotMatch(warnings.join(), /table/);
+
+    const { files } = await client.requester.fetchPackage(job?.jobId ?? assert.fail());
+    assert.equal(new TextDecoder().decode(files.get("table.csv")), "name\nAda\nBo\n");
+  });
+});
