@@ -131,6 +131,36 @@ test("a draw of 500 names is one link, from its rules to its winners", async ({ 
   await expectVerdict(reader, "good", "You saw it before that.");
 });
 
+test("a draw that would be amber says so before its lock, and how to avoid that", async ({ visit }) => {
+  const organizer = await openPhone(visit, { wallet: "funded" });
+  const { page, press } = organizer;
+  const lock = page.locator("[data-step=lock]");
+
+  await organizer.open("#/");
+  await organizer.connect();
+  await page.getByRole("link", { name: "Draw winners" }).click();
+  await page.getByRole("textbox", { name: "Winners" }).fill("1");
+  await page.getByRole("textbox", { name: "Name of the draw" }).fill("July raffle");
+  await press("Create the link");
+  await expect(organizer.button("Copy the link")).toBeVisible();
+
+  await organizer.drop("Timestamp,Your name,Email\n2027-01-02,Ada,ada@club.example\n2027-01-03,Bo,bo@club.example\n");
+  await press("Read it like this");
+  await press("Continue to the draw");
+  await expect(lock.getByText(/Readers will be warned that .* table/)).toBeInViewport();
+  await expect(lock.getByText("use a copy that has only these headings: name.")).toBeInViewport();
+  await expect(organizer.button("Lock the list and draw")).toBeEnabled();
+  await look(page, "link-draw-amber-warning");
+
+  await organizer.drop("name\nAda\nBo\n");
+  await expect(lock).not.toContainText("table");
+  await expect(organizer.button("Lock the list and draw")).toBeEnabled();
+
+  await press("Go on without this link");
+  await press("Create the link");
+  await expect(page.getByText("You've made another link with this name.")).toBeVisible();
+});
+
 test("a count of 500 ballots is one link, also with a tie, a stranger, a recount and a server gone", async ({
   visit,
   market,

@@ -3,6 +3,7 @@ import { FatalError, isQuorateError, type Package } from "@quorate/core";
 import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs/internal";
 import { engines } from "@quorate/sandbox/internal";
 import type { DrawProgress } from "@quorate/sdk/internal/draws";
+import { getLinkDraw } from "@quorate/sdk/internal/links";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useJobClient, useSession } from "../../connection/index.ts";
@@ -13,6 +14,7 @@ import { buildParts } from "./build-parts.ts";
 import type { DraftFiles } from "./draft.ts";
 import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
 import { CreateLink } from "./link/link-step.tsx";
+import { LinkWarnings } from "./link/payment-notes.tsx";
 import type { LinkPlan } from "./link/use-link-plan.ts";
 import { StepCard } from "./step-card.tsx";
 import type { Prepared } from "./table/prepare.ts";
@@ -64,8 +66,9 @@ export function LaterNumber({
       const draw = {
         ...getDrawSettings(network),
         name: drawName.trim() === "" ? undefined : drawName,
-        // The page promises drand, and a link a beacon, so no block may stand in for it.
-        seedFrom: isLocal && linked === undefined ? undefined : ("beacon" as const),
+        // The page promises drand, so no block may stand in for it.
+        seedFrom: isLocal ? undefined : ("beacon" as const),
+        ...(linked?.opened && getLinkDraw(linked.opened.announcement)),
         onProgress: setProgress,
         ...options,
       };
@@ -76,6 +79,7 @@ export function LaterNumber({
 
       const settings = { [nameOf("number")]: seed, [nameOf("source")]: source };
       stored.change({ later: settingsOfDraw(fixed.bytes, settings, parts.manifest.args) });
+      linked?.retry();
     },
   });
   const lock = (options: { readonly nothingIsPending?: boolean } = {}): void => {
@@ -131,6 +135,7 @@ export function LaterNumber({
                 ? "A test beacon then picks the winners. Anybody can predict it, and the certificate says so. On a real chain, the number comes from drand, a public source."
                 : "Ten minutes later, a number from drand picks the winners. Many organizations run drand together, so you can't choose it."}
             </p>
+            {linked && <LinkWarnings linked={linked} />}
             {renderAction()}
           </StepCard>
         </>

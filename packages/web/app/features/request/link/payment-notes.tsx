@@ -2,13 +2,17 @@ import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import type { LinkPlan } from "./use-link-plan.ts";
 
-/** What an organizer has to know before they pay for a link's job. */
+/** What an organizer has to know before they lock a list, or pay for a link's job. */
 export function LinkWarnings({ linked: { plan } }: { readonly linked: LinkPlan }): ReactNode {
   if (plan === undefined || plan.warnings.length === 0) return undefined;
 
   return (
     <Note tone="warn">
-      <p className="small">{plan.warnings.join(" ")}</p>
+      {plan.warnings.map((warning) => (
+        <p key={warning} className="small">
+          {warning}
+        </p>
+      ))}
     </Note>
   );
 }
