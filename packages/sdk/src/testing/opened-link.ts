@@ -22,7 +22,11 @@ export const ELECTION: LinkAnnouncement = {
 
 export type FoundResult = Extract<LinkResult, { state: "found" }>;
 
-export function buildResult(pkg: Package, shows: CertificateShows = "everything", output: string | Uint8Array = "{}\n"): FoundResult {
+export function buildResult(
+  pkg: Package,
+  shows: CertificateShows = "everything",
+  output: string | Uint8Array = "{}\n",
+): FoundResult {
   const certificate = parseCertificate(market.certificate(output, { prepared: makePackage(pkg), shows }));
   return { state: "found", hash: testHash(1), recordedAt: 1, block: Uint8Array.of(1), certificate, jobId: testHash(2) };
 }

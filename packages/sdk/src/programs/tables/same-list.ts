@@ -1,6 +1,6 @@
+import type { Program } from "@quorate/programs";
 import { readNameLists, readProgramRows, requireTableSize, tidyName } from "@quorate/tables/internal";
 import { normalizeChoices, type RecordedTable } from "./record.ts";
-import type { JobTable } from "./reread.ts";
 import { unlessRefused } from "./unless-refused.ts";
 
 /** The choices that only say how a file was saved. */
@@ -11,7 +11,7 @@ const FORMAT_CHOICES = ["encoding", "delimiter", "sheet", "header", "columns", "
  * nobody a better chance, because the list was locked before its seed existed.
  */
 export async function isSameList(
-  { program, bytes }: JobTable,
+  { program, bytes }: { readonly program: Program; readonly bytes: Uint8Array },
   file: Uint8Array,
   claimed: RecordedTable | undefined,
 ): Promise<boolean> {
