@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { FatalError, type Store } from "@quorate/core/internal";
+import { checkOptions, FatalError, type Store } from "@quorate/core/internal";
 import * as z from "zod";
 import { openDatabase } from "./database.ts";
 import { postgresSetting } from "./driver/url.ts";
@@ -44,6 +44,7 @@ const PUT = `INSERT INTO quorate_store.records AS record
  * @throws FatalError `INVALID_OPTIONS`
  */
 export function postgresStore(url: string, options: PostgresStoreOptions = {}): PostgresStore {
+  checkOptions("postgresStore", options, { leaseMs: true, timeoutMs: true });
   const { data, error } = argumentsSchema.safeParse({ url, options });
   if (error) throw new FatalError("INVALID_OPTIONS", `postgresStore can't use this:\n${z.prettifyError(error)}`);
 

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import type { Signals } from "@quorate/receipt-check/internal/questions";
 import {
   assertField,
@@ -50,6 +51,19 @@ export type BuiltInputs = {
   readonly answer: boolean;
 };
 
+const BUILD_INPUTS_PARAMETERS: OptionNames<BuildInputsParameters> = {
+  question: true,
+  record: true,
+  subjectKey: true,
+  person: true,
+  nk: true,
+  consent: true,
+  path: true,
+  root: true,
+  i: true,
+  now: true,
+};
+
 /**
  * Builds a proof's inputs. Whatever the circuit would reject without explanation throws a coded error here.
  *
@@ -59,6 +73,7 @@ export type BuiltInputs = {
  *   throws.
  */
 export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
+  checkOptions("buildInputs", parameters, BUILD_INPUTS_PARAMETERS);
   const { question, record, subjectKey, person, nk, consent, path, root, i, now } = parameters;
   const { statement, subjectNonce, k } = question;
   const encoded = encodeStatement(statement);

@@ -1,4 +1,12 @@
-import { datasetIdOf, FatalError, isQuorateError, type MarketDomain, type QuestionKey } from "@quorate/core/internal";
+import {
+  checkOptions,
+  datasetIdOf,
+  FatalError,
+  isQuorateError,
+  type MarketDomain,
+  type OptionNames,
+  type QuestionKey,
+} from "@quorate/core/internal";
 import type { KnownVerifiers } from "@quorate/receipt-check/internal/questions";
 import {
   address,
@@ -198,6 +206,17 @@ export function consentRequestToJson(request: ConsentRequest): unknown {
 /** Reviews created in this process. Only these can be signed. */
 const reviews = new WeakSet<ConsentReview>();
 
+const REVIEW_PARAMETERS: OptionNames<ReviewParameters> = {
+  request: true,
+  subject: true,
+  record: true,
+  earlier: true,
+  chainFacts: true,
+  knownVerifiers: true,
+  domain: true,
+  now: true,
+};
+
 /**
  * Checks a consent request against the subject's own data, and explains it in plain language. It rejects anything that
  * it can't recompute.
@@ -206,6 +225,7 @@ const reviews = new WeakSet<ConsentReview>();
  *   `_PERSON`, `_RECORD`, `_RECORD_CHANGED`, `_NULLIFIER_KEY`, `_PATH`: each names what does not fit.
  */
 export function reviewConsent(parameters: ReviewParameters): DetailedConsentReview {
+  checkOptions("reviewConsent", parameters, REVIEW_PARAMETERS);
   const { request, subject, record: own, earlier, now } = parameters;
   const { statement } = request;
   const { record } = own;

@@ -1,4 +1,4 @@
-import { FatalError } from "@quorate/core/internal";
+import { checkOptions, FatalError } from "@quorate/core/internal";
 import { assertField, hash } from "@quorate/receipt-check/internal/questions";
 
 /** Children per node. */
@@ -57,7 +57,9 @@ function emptyNode(level: number): bigint {
 }
 
 /** Creates an empty tree. */
-export function createTree({ depth = TREE_DEPTH }: TreeOptions = {}): RecordTree {
+export function createTree(options: TreeOptions = {}): RecordTree {
+  checkOptions("createTree", options, { depth: true });
+  const { depth = TREE_DEPTH } = options;
   if (!Number.isInteger(depth) || depth < 1 || depth > 10) throw new RangeError("a tree has 1 to 10 levels");
   return buildTree(Array.from({ length: depth + 1 }, () => []));
 }

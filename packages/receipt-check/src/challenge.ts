@@ -1,5 +1,7 @@
 // A challenge is a random phrase that the asker of a receipt signs, to show that the receipt isn't a copy.
+
 import { FatalError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import { isUnixTime } from "./internal/json.ts";
 import { belongsTo, checkReturnAddress, isLoopback } from "./return-address.ts";
 
@@ -26,8 +28,9 @@ const FORMAT = /^For (.+?)(?:, returning to (\S+))?, (\d{4}-\d{2}-\d{2}T\d{2}:\d
  *   `RETURN_ADDRESS_INVALID`.
  */
 export function drawChallenge(party: string, options: ChallengeOptions | number = {}): string {
-  const { back, now = Math.floor(Date.now() / 1_000) }: ChallengeOptions =
-    typeof options === "object" && options !== null ? options : { now: options };
+  const given: ChallengeOptions = typeof options === "object" && options !== null ? options : { now: options };
+  checkOptions("drawChallenge", given, { back: true, now: true });
+  const { back, now = Math.floor(Date.now() / 1_000) } = given;
 
   const isName =
     typeof party === "string" && party.trim() !== "" && party.length <= 200 && !/[\p{C}\p{Zl}\p{Zp}]/u.test(party);

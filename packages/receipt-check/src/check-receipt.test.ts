@@ -5,8 +5,10 @@ import { privateKeyToAccount } from "viem/accounts";
 import { type CheckReceiptInput, challengeFor, checkReceipt, type JudgedReceipt } from "./check-receipt.ts";
 import { ACCEPTS, createEndpoint, PAPERS, RECEIPT } from "./testing/valid-receipt.ts";
 
+const { now: _, ...accepted } = ACCEPTS;
+
 function check(options: Partial<CheckReceiptInput>, accepts: object = {}): Promise<JudgedReceipt> {
-  return checkReceipt(RECEIPT, { ...options, accepts: { ...ACCEPTS, ...accepts } });
+  return checkReceipt(RECEIPT, { ...options, accepts: { ...accepted, ...accepts } });
 }
 
 /** The verdict, and each step's error code or state. */
@@ -73,14 +75,13 @@ test("a signature that isn't a key's is left to the chain, and until it answers 
 
 test("a question that can't be encoded is refused, and has no signal", async () => {
   const receipt = { ...RECEIPT, statement: { ...RECEIPT.statement, value: "1.5" } };
-  const { verdict, signals } = await checkReceipt(receipt, { accepts: ACCEPTS });
+  const { verdict, signals } = await checkReceipt(receipt, { accepts: accepted });
   assert.deepEqual([verdict, signals.some(({ name }) => name === "query")], ["refused", false]);
 });
 
 test("a mistake in the options is named, and isn't blamed on the receipt", async () => {
   const keys = [null, 1, { alpha: [] }, { signals: [] }, { vk_alpha_1: [] }].map((scorecard) => ({ scorecard }));
   const mistakes = {
-    maxAge: [-1, "60", Number.NaN],
     person: [null, {}, "Ada", { ...PAPERS, birthDate: "" }],
     statement: [{ kind: "attribute" }],
     verificationKeys: [null, 1, ...keys],
@@ -89,6 +90,9 @@ test("a mistake in the options is named, and isn't blamed on the receipt", async
     for (const value of values)
       assert.match((await assertCode(check({}, { [name]: value }), "ACCEPTS_INVALID")).message, new RegExp(name));
   }
+
+  for (const maxAgeS of [-1, "60", Number.NaN])
+    assert.match((await assertCode(check({}, { maxAgeS }), "ACCEPTS_INVALID")).message, /maxAge/);
 
   for (const rpc of ["rpc", ["rpc"], ["wss://rpc.example"]])
     await assertCode(check({ rpc: rpc as never }), "ACCEPTS_INVALID");

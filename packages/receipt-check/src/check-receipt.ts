@@ -1,5 +1,5 @@
 import { findQuorateError, lightRpcTransport, quorumReadWith, withTimeout } from "@quorate/chain/internal";
-import { FatalError, isQuorateError, withJson } from "@quorate/core/internal";
+import { checkArguments, FatalError, isQuorateError, type OptionNames, withJson } from "@quorate/core/internal";
 import { type Address, type Client, createClient, isAddressEqual } from "viem";
 import type { StatementInput } from "./build-statement.ts";
 import { describeStatement } from "./describe.ts";
@@ -301,6 +301,30 @@ function addChainFacts(facts: ValidFacts, steps: readonly CheckStep[], confirmed
   return problem.state === "unknown" ? { chain: "unknown" } : { ...facts, chain: "not-asked" };
 }
 
+const OPTIONS: OptionNames<CheckReceiptOptions> = {
+  accepts: true,
+  rpc: true,
+  client: true,
+  onStep: true,
+  now: true,
+  signal: true,
+};
+
+const ACCEPTS: OptionNames<AcceptedReceipts> = {
+  chainId: true,
+  market: true,
+  providers: true,
+  verifiers: true,
+  statement: true,
+  person: true,
+  maxAgeS: true,
+  challenge: true,
+  verificationKeys: true,
+  testKeys: "boolean",
+};
+
+const CHALLENGE: OptionNames<SignedChallenge> = { text: true, signature: true, party: true, back: true };
+
 /** Validates the options first, so that a mistake in them isn't blamed on the receipt. */
 function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "rpc"> & {
   readonly accepts: AcceptedReceipts & { readonly verificationKeys: VerificationKeys | undefined };
@@ -308,22 +332,22 @@ function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "r
 } {
   const { rpc, now = Math.floor(Date.now() / 1_000) } = options ?? {};
   const given = (options?.accepts ?? {}) as AcceptedReceipts;
-  // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
-  const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
+  const places = {
+    options: [options, OPTIONS],
+    accepts: [given, ACCEPTS],
+    challenge: [given.challenge, CHALLENGE],
+  } as const;
+  checkArguments("checkReceipt", places, "ACCEPTS_INVALID");
+
   const accepts = {
     ...given,
-    maxAgeS,
     person: readPerson(given.person),
     verificationKeys: readKeys(given.verificationKeys),
   };
 
   // A question by name is checked once the receipt has supplied its definition.
   const statement = isByName(given.statement) ? undefined : given.statement;
-  checkAccepts({ ...accepts, statement, maxAge: maxAgeS, now });
-  for (const name of ["challenge", "maxAgeS"] as const) {
-    if (Reflect.get(options, name) !== undefined && accepts[name] === undefined)
-      throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${name} belongs inside accepts.`);
-  }
+  checkAccepts({ ...accepts, statement, maxAge: given.maxAgeS, now });
 
   const { location } = globalThis as { readonly location?: { readonly href: string } };
   const isUrl = (text: unknown): boolean => {

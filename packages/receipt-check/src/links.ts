@@ -1,6 +1,6 @@
 // A site links people to a hosted web app, which sends them back to the site. The data travels in the URL fragment,
 // which no server sees.
-import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core/internal";
+import { checkOptions, FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core/internal";
 import * as z from "zod/mini";
 import { checkChallengeDestination } from "./challenge.ts";
 import type { ExpectedStatement } from "./internal/accepts.ts";
@@ -60,10 +60,9 @@ const receiptRequestSchema = z.strictObject({
  *
  * @throws FatalError `RETURN_ADDRESS_INVALID`, `WISH_INVALID`.
  */
-export function receiptLink(
-  request: ReceiptRequest,
-  { app, back }: LinkParameters & { readonly back: string },
-): string {
+export function receiptLink(request: ReceiptRequest, parameters: LinkParameters & { readonly back: string }): string {
+  checkOptions("receiptLink", parameters, { app: true, back: true });
+  const { app, back } = parameters;
   const { statement, challenge } = parseReceiptRequest(request, checkReturnAddress(back));
   return linkTo(`prove/${toLinkPart({ statement, ...(challenge === undefined ? {} : { challenge }) })}`, {
     app,

@@ -3,8 +3,10 @@ import type { RequestListener } from "node:http";
 import {
   type Address,
   type Clock,
+  checkOptions,
   type Hex,
   type Logger,
+  type OptionNames,
   pause,
   silentLogger,
   systemClock,
@@ -69,6 +71,25 @@ export type StartRelayOptions = RelayConfigInput & {
   readonly middleware?: ((next: RequestListener) => RequestListener) | undefined;
 };
 
+const START_RELAY_OPTIONS: OptionNames<StartRelayOptions> = {
+  host: true,
+  port: true,
+  dataDir: true,
+  name: true,
+  markets: true,
+  trustProxy: true,
+  trustedSenders: true,
+  removedLinks: true,
+  limits: true,
+  trustedLimits: true,
+  clock: true,
+  logger: true,
+  getMembers: true,
+  isPaidResult: true,
+  confirmAgent: true,
+  middleware: true,
+};
+
 /**
  * Starts a relay: opens or creates its data folder, cleans up after any crash, and listens.
  *
@@ -76,6 +97,7 @@ export type StartRelayOptions = RelayConfigInput & {
  *   the folder.
  */
 export async function startRelay(options: StartRelayOptions): Promise<RunningRelay> {
+  checkOptions("startRelay", options, START_RELAY_OPTIONS);
   const {
     clock = systemClock,
     logger = silentLogger,

@@ -1,4 +1,4 @@
-import { FailureCause, type Package, ReportCode } from "@quorate/core/internal";
+import { checkOptions, FailureCause, type Package, ReportCode } from "@quorate/core/internal";
 import { type EngineInput, type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
 import { withHeadroom } from "./internal/headroom.ts";
 import { runEngine } from "./internal/run-engine.ts";
@@ -10,7 +10,8 @@ import type { RunOptions, RunResult, Usage } from "./result.ts";
  *
  * @param pkg From `decodePackage`.
  */
-export function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
+export async function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
+  checkOptions("runPackage", options, { signal: true, headroom: true, timeShift: true });
   return runInProcess({ ...withHeadroom(pkg, options.headroom), timeShift: options.timeShift }, options);
 }
 

@@ -1,9 +1,24 @@
 import { FatalError } from "@quorate/core";
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import { interpretCell } from "./internal/cells/interpret-cell.ts";
 import { createEvidence } from "./internal/columns/evidence.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
 import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
+
+const READ_OPTIONS: OptionNames<ReadOptions> = {
+  name: true,
+  encoding: true,
+  delimiter: true,
+  sheet: true,
+  decimal: { ".": true, ",": true },
+  dates: { dmy: true, mdy: true },
+  header: true,
+  keepLines: true,
+  skipLines: true,
+  hiddenRows: { keep: true, skip: true },
+  expected: true,
+};
 
 /**
  * Reads a CSV file or spreadsheet, and reports how it was interpreted. It never guesses: each ambiguity is a doubt that
@@ -13,6 +28,7 @@ import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
  *   lines or hidden rows. Use {@link readCells} and {@link interpretCells} to ask about those instead.
  */
 export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
+  checkOptions("readTable", options, READ_OPTIONS);
   const cells = await readCells(bytes, options);
   try {
     refuseRowDoubts(cells.source);

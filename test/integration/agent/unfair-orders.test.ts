@@ -25,7 +25,12 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     const terms = { keeperFee: 0n };
     const theirs = await site.place(stranger, stage.honest, terms);
     const otherInput = await site.place(own, stage.honest, { ...terms, count: 11 });
-    const call = { ...theirs.order, input: theirs.input, jobOrders: site.jobOrders };
+    const call = {
+      programId: theirs.order.programId,
+      terms: theirs.order.terms,
+      input: theirs.input,
+      jobOrders: site.jobOrders,
+    };
     await depositOrderFunds(own.client, { jobOrders: previous.jobOrders, token, amount: FUNDS });
     const otherContract = await placeOrder(own.client, { ...call, jobOrders: previous.jobOrders });
 

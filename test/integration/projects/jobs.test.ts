@@ -1,4 +1,5 @@
 // Each front end's wiring, with scripted providers.
+
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
@@ -7,6 +8,8 @@ import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
 import { previewPackage } from "@quorate/sdk/internal/steps";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
+import { pickOptions } from "../../../packages/sdk/src/common/pick-options.ts";
+import { PROGRAM_SOURCE } from "../../../packages/sdk/src/load/load-program.ts";
 import { notGreen, ok, quorate } from "../../e2e/cli/quorate.ts";
 import { startCliMarket } from "../cli/scripted-market.ts";
 import { enterProject, writeFiles } from "./project-folder.ts";
@@ -45,7 +48,7 @@ test("the SDK lists what it sends, stops before payment, and finds its run until
     /\n {2}code: scripts\/settings\.js, scripts\/split\.js\n {2}data: lists\/2026-11\.txt$/,
   );
 
-  const pkg = await loadProgram(incomplete);
+  const pkg = await loadProgram(pickOptions(incomplete, PROGRAM_SOURCE));
   const lowLevel = {
     package: pkg,
     options: { token: market.network.token ?? assert.fail("no token"), priceCeiling: 1n },

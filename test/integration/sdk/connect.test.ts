@@ -235,7 +235,7 @@ describe("connect", () => {
 
   it("says where a misplaced option belongs, and never drops table options for a task's file", async (t) => {
     const quorate = await open(t);
-    await assert.rejects(quorate.runJob(job, { id: "7" } as never), /Pass id in the first argument/);
+    await assert.rejects(quorate.runJob(job, { id: "7" } as never), /take id .* Pass it in its first argument/);
     await assert.rejects(quorate.cancelJob(undefined as never), { code: "INVALID_OPTIONS" });
 
     const tasks = [{ files: { "hours.csv": "group,amount,net\nAda,10,1\n" } }];
@@ -250,7 +250,11 @@ describe("connect", () => {
     assert.deepEqual(seen, warnings);
     assert.match(seen.join(), /wallet\.json may hold a secret/);
     const endless = packageScript({ script: "for (;;);", limits: { fuel: Number.MAX_SAFE_INTEGER, wallTimeMs: 100 } });
-    const pkg = await loadProgram({ ...job, files: { "main.js": "for (;;);" }, limits: endless.manifest.limits });
+    const pkg = await loadProgram({
+      program: job.program,
+      files: { "main.js": "for (;;);" },
+      limits: endless.manifest.limits,
+    });
     assert.deepEqual(pkg, { ...endless, notes: [] });
     assert.equal((await quorate.client.run?.(pkg))?.kind, "report");
   });

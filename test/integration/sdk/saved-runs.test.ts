@@ -1,4 +1,5 @@
 // How a connection finds a saved run: by its call, and by its id.
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,8 +17,10 @@ import {
   startRun,
 } from "@quorate/sdk/internal/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
+import { pickOptions } from "../../../packages/sdk/src/common/pick-options.ts";
 import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
 import { saveResult } from "../../../packages/sdk/src/jobs/steps/results/saved-result.ts";
+import { PROGRAM_SOURCE } from "../../../packages/sdk/src/load/load-program.ts";
 import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 
@@ -115,7 +118,7 @@ describe("a repeated call", () => {
   it("pays with today's mapping if its request is unpaid, and warns if another one was paid for", async (t) => {
     const { quorate } = await setUp(t);
     const guessed = { ...table, id: "gifts" };
-    const { mapping = assert.fail() } = (await loadProgram(table)).tables?.[0] ?? {};
+    const { mapping = assert.fail() } = (await loadProgram(pickOptions(table, PROGRAM_SOURCE))).tables?.[0] ?? {};
     const stated = { ...guessed, table: { mapping: { ...mapping, endsWithTotal: false } } };
     await assert.rejects(quorate.runJob(guessed, DECLINE), { code: "RUN_DECLINED" });
 
@@ -275,7 +278,10 @@ describe("an id that has no job yet", () => {
   it("is canceled right after any call, which then requests nothing", async (t) => {
     const { quorate } = await setUp(t);
     const { client } = quorate;
-    const job = { package: await loadProgram(script), options: { token: market.chain.token, priceCeiling: 10n ** 6n } };
+    const job = {
+      package: await loadProgram(pickOptions(script, PROGRAM_SOURCE)),
+      options: { token: market.chain.token, priceCeiling: 10n ** 6n },
+    };
     const tasks = [{ args: [] }];
 
     for (const call of [

@@ -55,7 +55,7 @@ describe("a repeated fundAccount", { timeout: 180_000 }, () => {
         await fundAccount(client.client, { ...target, ...options });
       },
       getBalances: async () => [
-        (await getAccount(chain.client(1), target)).free,
+        (await getAccount(chain.client(1), { token: target.token, account: target.account })).free,
         await chain.public.getBalance({ address: target.account }),
       ],
     };

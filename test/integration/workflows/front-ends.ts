@@ -14,6 +14,8 @@ import { hexToString } from "viem";
 import { ExitCode } from "../../../packages/cli/src/framework/exit-codes.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
+import { pickOptions } from "../../../packages/sdk/src/common/pick-options.ts";
+import { PROGRAM_SOURCE } from "../../../packages/sdk/src/load/load-program.ts";
 import { joinMarket, PASSPHRASE } from "../cli/scripted-market.ts";
 import { PRICE } from "../sdk/fixture.ts";
 import type { RelayMarket } from "../sdk/relay-market.ts";
@@ -98,7 +100,7 @@ function toRequest({ price = 1, script = PROGRAM, file = "main.js", draw, ...cal
 }
 
 async function loadForOlderEngine() {
-  const { manifest, files } = await loadProgram(toRequest(LUA));
+  const { manifest, files } = await loadProgram(pickOptions(toRequest(LUA), PROGRAM_SOURCE));
   const [, engine] = engines.filter(({ name }) => name === "wasi-p1");
   return { pkg: { manifest: { ...manifest, engine }, files } };
 }

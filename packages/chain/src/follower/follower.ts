@@ -1,4 +1,4 @@
-import { getBackoffMs, isQuorateError, QuorateError } from "@quorate/core/internal";
+import { checkOptions, getBackoffMs, isQuorateError, type OptionNames, QuorateError } from "@quorate/core/internal";
 import { ChainResetError, SourceUnavailableError } from "../errors.ts";
 import { MAX_CONCURRENT_REQUESTS } from "../sources/limits.ts";
 import type { Batch, BlockHeader, BlockRef, ChainWarning } from "../types.ts";
@@ -78,6 +78,39 @@ export type Follower = {
   wake(): void;
 };
 
+const FOLLOWER_OPTIONS: OptionNames<FollowerOptions<unknown>> = {
+  sources: true,
+  store: true,
+  filter: true,
+  chainId: true,
+  fromBlock: true,
+  onBatch: true,
+  confirmations: true,
+  confirmationSeconds: true,
+  blockMs: true,
+  useFinalizedTag: "boolean",
+  agreement: true,
+  keepHeaders: true,
+  keepSeconds: true,
+  maxRange: true,
+  tipRange: true,
+  pollIntervalMs: true,
+  alignPolls: "boolean",
+  maxPollIntervalMs: true,
+  requestTimeoutMs: true,
+  bloom: { check: true, ignore: true },
+  sparse: "boolean",
+  tipBlocks: true,
+  isCalm: true,
+  calmPollIntervalMs: true,
+  resync: true,
+  patience: true,
+  clock: true,
+  logger: true,
+  sleep: true,
+  random: true,
+};
+
 /**
  * Creates a chain follower. It's idle until `run` or `sync` is called.
  *
@@ -85,6 +118,7 @@ export type Follower = {
  * @throws `FOLLOWER_CONFIG`.
  */
 export function createFollower<T>(options: FollowerOptions<T>): Follower {
+  checkOptions("createFollower", options, FOLLOWER_OPTIONS);
   return new ChainFollower(resolveOptions(options), options.confirmationSeconds === undefined);
 }
 

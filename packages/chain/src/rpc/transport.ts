@@ -1,6 +1,14 @@
 // The one place where RPC URLs become viem transports. The import check forbids another.
 
-import { getServerHealth, type Logger, type NodeLimits, ServerHealth, silentLogger } from "@quorate/core/internal";
+import {
+  checkOptions,
+  getServerHealth,
+  type Logger,
+  type NodeLimits,
+  type OptionNames,
+  ServerHealth,
+  silentLogger,
+} from "@quorate/core/internal";
 import { createPublicClient, createTransport, http, type PublicClient, type Transport } from "viem";
 import { isEndpointAnswer } from "../rpc-errors.ts";
 import { type CallLimiter, createCallLimiter, getKnownLogRange } from "../sources/call-limiter.ts";
@@ -41,6 +49,16 @@ type HttpEndpoint = Endpoint & { readonly value: object | undefined };
 type Limits = Pick<Endpoint, "findLimit"> & { readonly limit: CallLimiter; readonly value?: object };
 type OpenLimits = (url: string, limits: NodeLimits | undefined) => Limits;
 
+const RPC_TRANSPORT_OPTIONS: OptionNames<RpcTransportOptions> = {
+  limits: true,
+  logger: true,
+  getSignal: true,
+  createFetch: true,
+  retries: true,
+  timeoutMs: true,
+  mayWait: true,
+};
+
 /**
  * A viem transport for a chain's RPC endpoints, in order of preference. Only a well-formed result or a revert ends a
  * read. An endpoint that gives anything else, is late, or is behind two others goes last. A signed transaction is sent
@@ -49,6 +67,7 @@ type OpenLimits = (url: string, limits: NodeLimits | undefined) => Limits;
  * @param urls At least one. Two spellings of a URL count as one endpoint.
  */
 export function rpcTransport(urls: readonly string[], options: RpcTransportOptions = {}): Transport {
+  checkOptions("rpcTransport", options, RPC_TRANSPORT_OPTIONS);
   return combine(urls, options, openLimited);
 }
 

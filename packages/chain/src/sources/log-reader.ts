@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/core/internal";
 import { listCauses } from "../rpc-errors.ts";
 import type { KnownLogRange } from "./call-limiter.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
@@ -53,9 +54,11 @@ const NARROW_BLOCKS = 100;
  *   that, and `usual` is tried next.
  */
 export function createLogReader(
-  { limit = Number.POSITIVE_INFINITY, usual = Number.POSITIVE_INFINITY }: KnownLogRange = {},
-  firstBlocks: number = limit,
+  options: KnownLogRange = {},
+  firstBlocks: number = Number.POSITIVE_INFINITY,
 ): LogReader {
+  checkOptions("createLogReader", options, { limit: true, usual: true });
+  const { limit = Number.POSITIVE_INFINITY, usual = Number.POSITIVE_INFINITY } = options;
   let size = createPageSize(Math.min(limit, firstBlocks));
 
   async function* read<Log>(search: LogSearch<Log>): AsyncGenerator<Blocks & { readonly logs: readonly Log[] }> {

@@ -1,4 +1,4 @@
-import { getServerHealth, type NodeLimits } from "@quorate/core/internal";
+import { checkOptions, getServerHealth, type NodeLimits, type OptionNames } from "@quorate/core/internal";
 import { createClient, getAddress, type Hex, http } from "viem";
 import { SourceLiedError } from "../errors.ts";
 import { errorText, isEndpointAnswer } from "../rpc-errors.ts";
@@ -111,6 +111,14 @@ async function retryUnknownBlock<T>(ask: () => Promise<T>): Promise<T> {
 /** The follower has a shorter one, which it extends while the endpoint answers other calls. */
 const TIMEOUT_MS = 60_000;
 
+const VIEM_BLOCK_SOURCE_OPTIONS: OptionNames<ViemBlockSourceOptions> = {
+  name: true,
+  batchSize: true,
+  limits: true,
+  verifyHeaders: { auto: true, require: true, off: true },
+  maxResponseBytes: true,
+};
+
 /**
  * Creates a block source over JSON-RPC. Its methods reject with viem's errors, or with `SOURCE_LIED` for a malformed
  * response.
@@ -118,6 +126,7 @@ const TIMEOUT_MS = 60_000;
  * @param urlOrClient An HTTP URL, or a viem client or transport.
  */
 export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBlockSourceOptions = {}): BlockSource {
+  checkOptions("viemBlockSource", options, VIEM_BLOCK_SOURCE_OPTIONS);
   const name = options.name ?? (typeof urlOrClient === "string" ? getHost(urlOrClient) : "rpc");
   const mode = options.verifyHeaders ?? "auto";
   const limits: NodeLimits = {

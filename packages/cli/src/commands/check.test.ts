@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
-import { utf8 } from "@quorate/core/internal";
+import { type Package, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { checkCertificate } from "@quorate/sdk";
@@ -22,6 +22,8 @@ const market = mockJobMarket();
 const script = buildPackage({ engine: newestEngine("quickjs"), args: [], env: {} });
 const source = await (findProgram("totals") as Program).source();
 const ready = { ...script, files: new Map([[script.manifest.program, utf8(source)]]) };
+
+const prepare = ({ manifest, files }: Package) => makePackage({ manifest, files });
 
 /** A verifier with their own state folder. */
 async function newReader(t: TestContext) {
@@ -193,7 +195,7 @@ test("a hash from before the data existed gives the job a green badge", async (t
     writeFileSync(path(name), (findProgram("reward-root") as Program).example.text);
   const flags = ["--badge", badge, "--requester", market.requester, "--provider", ...market.providers];
   for (const [index, [program, options]] of jobs.entries()) {
-    const certificate = market.certificate("1", { prepared: makePackage(await loadPackage(program, options, home)) });
+    const certificate = market.certificate("1", { prepared: prepare(await loadPackage(program, options, home)) });
     assert.equal((await check(certificate, ...flags)).code, 6, program);
     assert.match(readFileSync(badge, "utf8"), /#8a5a00/);
     assert.equal((await check(certificate, ...flags, "--rules", hashes[index])).code, 0, program);
@@ -207,7 +209,7 @@ test("a certificate's Merkle root comes with its leaf", async (t) => {
   writeFileSync(file, `account,amount\n0x${"1".repeat(40)},7\n`);
 
   const pkg = await loadPackage("reward-root", { data: [file], set: ["tree=uniswap"] }, home);
-  const { text } = await check(market.certificate("1".repeat(64), { prepared: makePackage(pkg) }));
+  const { text } = await check(market.certificate("1".repeat(64), { prepared: prepare(pkg) }));
   assert.match(text, /Reward root 1\.3.*> The Merkle root is 0x(31){32}, .*encodePacked\(index, account, amount\)/s);
 });
 
@@ -222,7 +224,7 @@ test("a reader checks the published table against an announced filter", async (t
 
   const { rules } = JSON.parse((await quorate("--json", "job", "rules", "totals", "--mapping", mapping)).text);
   const pkg = await loadPackage("totals", { data: [file], mapping }, home);
-  const certificate = market.certificate("5", { prepared: makePackage(pkg) });
+  const certificate = market.certificate("5", { prepared: prepare(pkg) });
   const compare = async () =>
     (
       await check(

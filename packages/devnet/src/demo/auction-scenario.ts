@@ -167,7 +167,7 @@ async function followOrder(
   const parameters = { jobOrders: deployment.jobOrders as Address, ...placed };
   const deadline = performance.now() + TIMEOUT_MS;
   for (let seen = 0; ; await pause(POLL_MS, signal)) {
-    const { status } = await getOrderState(reader, parameters);
+    const { status } = await getOrderState(reader, { jobOrders: parameters.jobOrders, orderId: placed.orderId });
     const logs = await getOrderLogs(reader, parameters);
     for (const log of logs.slice(seen)) narrateLog(market, placed, log, narrator);
     seen = logs.length;

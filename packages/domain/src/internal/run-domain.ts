@@ -14,7 +14,15 @@ import {
   watchWorkers,
   whileLeading,
 } from "@quorate/cluster/internal";
-import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core/internal";
+import {
+  type Clock,
+  checkOptions,
+  type Logger,
+  Mutex,
+  type OptionNames,
+  silentLogger,
+  systemClock,
+} from "@quorate/core/internal";
 import { createProver } from "@quorate/proofs/node";
 import {
   type CheckResult,
@@ -99,6 +107,18 @@ export function createClients(
 const STALE_MS = 300_000;
 const HEALTH_INFO = { name: "quorate-domain" };
 
+const RUN_DOMAIN_PORTS: OptionNames<RunDomainPorts> = {
+  account: true,
+  prover: true,
+  logger: true,
+  clock: true,
+  readConfig: true,
+  hasReplacedKeys: true,
+  onStandby: true,
+  onReady: true,
+  onStep: true,
+};
+
 /**
  * Runs a data provider's agent until aborted. Unfinished work resumes at the next start. If its data is in PostgreSQL,
  * it stays on standby while another agent is the leader.
@@ -108,6 +128,7 @@ const HEALTH_INFO = { name: "quorate-domain" };
  *   `PORT_IN_USE`; what `createProver` throws; what the follower throws, such as `CHAIN_RESET`.
  */
 export async function runDomain(input: unknown, signal: AbortSignal, ports: RunDomainPorts = {}): Promise<void> {
+  checkOptions("runDomain", ports, RUN_DOMAIN_PORTS);
   const settings = parseDomainConfig(input);
   await assertProfile(settings);
   const { logger = silentLogger, onStandby } = ports;

@@ -3,7 +3,14 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError, type QuorateError, RetryableError, silentLogger } from "@quorate/core/internal";
+import {
+  checkOptions,
+  FatalError,
+  type OptionNames,
+  type QuorateError,
+  RetryableError,
+  silentLogger,
+} from "@quorate/core/internal";
 import type { ProofWords, Signals } from "@quorate/receipt-check/internal/questions";
 import { CIRCUITS, type Circuit } from "@quorate/receipt-check/internal/questions";
 import { assertFieldElements, type CircuitInputs } from "../inputs.ts";
@@ -73,6 +80,16 @@ const DEFAULT_TIMEOUT_MS = 300_000;
 /** The child's heap limit. Keys and points are stored outside the heap. */
 const HEAP_MIB = 512;
 
+const PROVER_OPTIONS: OptionNames<ProverOptions> = {
+  artifactsDir: true,
+  cacheDir: true,
+  phase1: true,
+  signal: true,
+  logger: true,
+  executable: true,
+  timeoutMs: true,
+};
+
 /**
  * Creates a prover that runs in a child process. The process starts with the first proof and stays loaded. It's killed
  * when a running proof is canceled, and never keeps an idle parent alive. If it crashes, the proof is retried once.
@@ -80,6 +97,7 @@ const HEAP_MIB = 512;
  * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`, `ARTIFACTS_UNVERIFIED`, `PHASE1_MISSING`.
  */
 export async function createProver(options: ProverOptions = {}): Promise<Prover> {
+  checkOptions("createProver", options, PROVER_OPTIONS);
   return await createProverWith(await loadVerifiedArtifacts(options), options);
 }
 
@@ -231,7 +249,9 @@ export async function createProverWith(artifacts: CircuitArtifacts, options: Pro
 
   return {
     getKeyHash: (circuit) => getKeyHash(circuit, artifacts),
-    prove: async (circuit, inputs, { signal, signals: expected } = {}) => {
+    prove: async (circuit, inputs, options = {}) => {
+      checkOptions("prove", options, { signal: true, signals: true });
+      const { signal, signals: expected } = options;
       // The calculator silently reduces values that are too large.
       assertFieldElements(inputs);
       const reply = await submit({ kind: "prove", id: nextId++, circuit, inputs }, signal);

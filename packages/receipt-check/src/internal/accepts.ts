@@ -98,10 +98,12 @@ const acceptsSchema = z.object({
  */
 export function checkAccepts(parameters: VerifyReceiptParameters): CheckedAccepts {
   const what = "What you accept is malformed";
-  // `checkReceipt` calls it maxAgeS. Ignoring that would let older receipts pass.
-  const given =
-    parameters?.maxAge === undefined ? { ...parameters, maxAge: Reflect.get(parameters ?? {}, "maxAgeS") } : parameters;
-  const { chainId, market, providers, verifiers, maxAge } = parseWith(acceptsSchema, given, "ACCEPTS_INVALID", what);
+  const { chainId, market, providers, verifiers, maxAge } = parseWith(
+    acceptsSchema,
+    parameters,
+    "ACCEPTS_INVALID",
+    what,
+  );
 
   const { statement, person } = parameters;
   return {

@@ -11,7 +11,6 @@ import {
   receiptLink,
   returnedReceipt,
 } from "../internal.ts";
-import { verifyReceipt } from "../receipt.ts";
 import { type MockReceiptKind, mockQueryMarket } from "./internal.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
@@ -49,14 +48,11 @@ test("a misspelled or misplaced maximum age or challenge isn't ignored", async (
   const receipt = market.receipt({ statement, papers });
   const accepts = { ...market.accepts, statement, person: personOf(papers) };
   const now = Math.floor(Date.now() / 1_000) + 10 * 86_400;
-  for (const age of [{ maxAge: 86_400 }, { maxAgeS: 86_400 }]) {
-    const { steps } = await checkReceipt(receipt, { accepts: { ...accepts, ...age }, now });
-    assert.equal(steps[0]?.code, "RECEIPT_STALE");
-    await assertCode(
-      () => verifyReceipt(parseReceipt(receipt), { ...accepts, ...age, verificationKeys: undefined, now }),
-      "RECEIPT_STALE",
-    );
-  }
+  const { steps } = await checkReceipt(receipt, { accepts: { ...accepts, maxAgeS: 86_400 }, now });
+  assert.equal(steps[0]?.code, "RECEIPT_STALE");
+
+  const misnamed = { ...accepts, maxAge: 86_400 };
+  await assert.rejects(checkReceipt(receipt, { accepts: misnamed }), { code: "ACCEPTS_INVALID", message: /maxAgeS/ });
   for (const outside of [{ challenge: { text: "a", signature: "0x00" } }, { maxAgeS: 1 }])
     await assertCode(() => checkReceipt(receipt, { accepts, ...outside }), "ACCEPTS_INVALID");
 });

@@ -1,4 +1,4 @@
-import { FatalError, fromLinkPart, QuestionStatus } from "@quorate/core/internal";
+import { checkOptions, FatalError, fromLinkPart, QuestionStatus } from "@quorate/core/internal";
 import {
   type Client,
   createClient,
@@ -167,7 +167,14 @@ export function mockQueryMarket(): MockQueryMarket {
     },
     client: createClient({ transport: node.transport }),
     listen: node.listen,
-    receipt: (parameters) => receiptToJson(make(parameters)) as Readonly<Record<string, unknown>>,
+    receipt: (parameters) => {
+      checkOptions("receipt", parameters, {
+        statement: true,
+        papers: true,
+        kind: { yes: true, no: true, expired: true, forged: true, copied: true },
+      });
+      return receiptToJson(make(parameters)) as Readonly<Record<string, unknown>>;
+    },
     async visit(link, parameters) {
       const [, part, query = ""] = /#\/prove\/([\w-]+)(\?.*)?$/.exec(link) ?? [];
       if (part === undefined) throw new FatalError("WISH_INVALID", "This link wasn't made by receiptLink.");

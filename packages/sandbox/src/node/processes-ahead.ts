@@ -1,4 +1,5 @@
 import type { Engine, Manifest, RunLimits } from "@quorate/core/internal";
+import { checkOptions } from "@quorate/core/internal";
 import { isKnownEngine } from "../internal/engines.ts";
 import { childEntry, findTool, type Isolation } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
@@ -54,11 +55,12 @@ export class ProcessesAhead {
    * @param entryFor Overrides the child's script and arguments, for tests.
    */
   constructor(
-    { isolation, keep }: { readonly isolation: Isolation; readonly keep?: string | undefined },
+    options: { readonly isolation: Isolation; readonly keep?: string | undefined },
     entryFor: (engine: Engine) => readonly string[] = childEntry,
   ) {
-    this.#isolation = isolation;
-    this.#keep = keep;
+    checkOptions("ProcessesAhead", options, { isolation: { bubblewrap: true, process: true }, keep: true });
+    this.#isolation = options.isolation;
+    this.#keep = options.keep;
     this.#entryFor = entryFor;
   }
 

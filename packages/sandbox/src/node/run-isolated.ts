@@ -1,7 +1,9 @@
 import {
   type Clock,
+  checkOptions,
   decodePackage,
   type Engine,
+  type OptionNames,
   type Package,
   ReportCode,
   type RunLimits,
@@ -68,6 +70,20 @@ const MAX_METERED_BYTES = 2 ** 30;
 /** Open descriptors stay open, but no new one can be opened, even to replace a closed one. */
 const NO_FURTHER_DESCRIPTORS = 0;
 
+const ISOLATED_RUN_OPTIONS: OptionNames<IsolatedRunOptions> = {
+  isolation: { bubblewrap: true, process: true },
+  signal: true,
+  limits: true,
+  headroom: true,
+  timeShift: true,
+  trace: "boolean",
+  keep: true,
+  pinnedNode: true,
+  started: true,
+  onStart: true,
+  clock: true,
+};
+
 /**
  * Runs a package in its own process, which is killed if it exceeds a limit.
  *
@@ -79,6 +95,7 @@ const NO_FURTHER_DESCRIPTORS = 0;
  * @throws FatalError `PACKAGE_MALFORMED`, `ISOLATION_UNAVAILABLE` naming what is missing, or the signal's reason.
  */
 export async function runIsolated(pkg: Package | Uint8Array, options: IsolatedRunOptions): Promise<RunResult> {
+  checkOptions("runIsolated", options, ISOLATED_RUN_OPTIONS);
   try {
     return await runInChild(pkg, options, childEntry);
   } finally {

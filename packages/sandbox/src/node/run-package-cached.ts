@@ -1,5 +1,6 @@
 import { open } from "node:fs/promises";
 import type { Package } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import { encodeMetered } from "../internal/frames.ts";
 import { type PackageWithHeadroom, withHeadroom } from "../internal/headroom.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
@@ -16,8 +17,10 @@ import { checkFile, findShared, type SharedProgram } from "./program-cache.ts";
 export async function runPackageCached(
   given: Package,
   keep: string | undefined,
-  { headroom, timeShift }: Omit<RunOptions, "signal"> = {},
+  options: Omit<RunOptions, "signal"> = {},
 ): Promise<RunResult> {
+  checkOptions("runPackageCached", options, { headroom: true, timeShift: true });
+  const { headroom, timeShift } = options;
   const pkg = { ...withHeadroom(given, headroom), timeShift };
   const shared = keep === undefined ? undefined : findShared(keep, pkg);
   if (shared === undefined) return await runInProcess(pkg);

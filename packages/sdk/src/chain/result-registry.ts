@@ -1,7 +1,8 @@
 // The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/keys.md (Links).
+
 import { drawRegistryAbi, jobMarketAbi } from "@quorate/abi";
 import { isLocalChain, quorumRead } from "@quorate/chain/internal";
-import { FatalError, jobIdOf, type MarketDomain, Outcome, type Request } from "@quorate/core/internal";
+import { checkOptions, FatalError, jobIdOf, type MarketDomain, Outcome, type Request } from "@quorate/core/internal";
 import { parseLinkBlock } from "@quorate/wire/internal";
 import {
   type Address,
@@ -21,6 +22,7 @@ import { read } from "./reading/read.ts";
 import { CREATE2_PROXY, deploySingleton, hasCode } from "./sending/deploy-singleton.ts";
 import { sendCall } from "./sending/send-call.ts";
 import type { WriteOptions } from "./sending/types.ts";
+import { WRITE_OPTIONS } from "./sending/write-action.ts";
 
 /**
  * Where accounts record the results and lists of their links, at the same address on every chain. It's a second
@@ -103,6 +105,7 @@ export async function isAccepted(client: PublicClient, domain: MarketDomain, req
  * @throws FatalError `DRAW_REGISTRY_MISSING` on a chain without the deterministic deployment proxy.
  */
 export async function deployResultRegistry(client: MarketClient, options: WriteOptions = {}): Promise<boolean> {
+  checkOptions("deployResultRegistry", options, WRITE_OPTIONS);
   const registry = { address: RESULT_REGISTRY, code: REGISTRY_INIT_CODE, salt: RESULT_REGISTRY_SALT };
   const outcome = await deploySingleton(client, registry, options);
   if (outcome === "unsupported") throw registryMissing(client.chainId);

@@ -124,6 +124,6 @@ export function bindConnection(context: ConnectionContext): FrontEndCalls & Fron
     ...createRunCalls(context, getClient),
     ...createLinkCalls(context, getClient),
     ...createCheckCalls(context, queries),
-    certify: (jobId, options) => getClient().requester.certify(jobId, options),
+    certify: async (jobId, options) => getClient().requester.certify(jobId, options),
   };
 }

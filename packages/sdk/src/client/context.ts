@@ -9,7 +9,7 @@ import {
 } from "@quorate/core/internal";
 import * as z from "zod";
 import type { Paymaster } from "../chain/clients/market-client.ts";
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema, type Shape } from "../common/check-schema.ts";
 import type { JobSettings } from "../jobs/open-job-client.ts";
 import { createNetworkClients, type NetworkClients, withSigner } from "../market/directory/network-clients.ts";
 import type { CheckHooks } from "../queries/checks/types.ts";
@@ -92,7 +92,7 @@ const schema = z.strictObject({
   passphrase: text.optional(),
   onWarning: z.function().optional(),
   logger: z.unknown().optional(),
-});
+} satisfies Shape<ConnectOptions>);
 
 function warnByTenths(warn: (message: string) => void): (share: number) => void {
   let shown = -1;
@@ -105,7 +105,7 @@ function warnByTenths(warn: (message: string) => void): (share: number) => void 
 
 /** Finds the network, checks the wallet, and opens the stores. */
 export async function createConnectionContext(options: ConnectOptions): Promise<ConnectionContext> {
-  checkOptions("connect", schema, options);
+  checkSchema("connect", schema, options);
   const { maxFeePerGas, paymaster, passphrase, directory, store, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
 

@@ -1,8 +1,8 @@
 // Turns a connection's requests into what the preparation takes.
 import { FatalError } from "@quorate/core";
 import { requireOriginBlocks } from "../chain/origins/recipe.ts";
-import { pickOptions } from "../common/check-arguments.ts";
 import { toPackage } from "../common/encode-files.ts";
+import { pickOptions } from "../common/pick-options.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { findLockedList, findLockedVersion } from "../jobs/draws/find-locked.ts";
 import type { BegunCall } from "../jobs/engine/state.ts";

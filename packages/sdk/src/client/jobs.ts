@@ -1,7 +1,7 @@
 import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core/internal";
-import { pickOptions } from "../common/check-arguments.ts";
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema } from "../common/check-schema.ts";
 import { toPackage } from "../common/encode-files.ts";
+import { pickOptions } from "../common/pick-options.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import { cancelJob } from "../jobs/cancel-job.ts";
@@ -119,7 +119,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
 
   const calls: FrontEndCalls & Omit<JobCalls, keyof FrontEndCalls> = {
     async estimateJob(request, options = {}) {
-      checkOptions("estimateJob", jobSchema, request);
+      checkSchema("estimateJob", jobSchema, request);
+      checkSchema("estimateJob", runOptionsSchema, options, { first: jobSchema });
 
       const call = await begin(options);
       const { draft, tables, isRehearsal } = await toJobDraft(call, request, "estimate");
@@ -132,8 +133,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
     },
 
     async runJob(request, options = {}) {
-      checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
-      checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
+      checkSchema("runJob", jobSchema, request, { second: runOptionsSchema });
+      checkSchema("runJob", runOptionsSchema, options, { first: jobSchema });
 
       return withReservation(getClient(), { kind: "job", id: request.id, signal: options.signal }, async (begun) =>
         runRequest({ ...(await begin(options)), ...begun }, request, { ...defaults, ...options }),
@@ -147,8 +148,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
     },
 
     async runBatch(request, options = {}) {
-      checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
-      checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
+      checkSchema("runBatch", batchSchema, request, { second: batchOptionsSchema });
+      checkSchema("runBatch", batchOptionsSchema, options, { first: batchSchema });
 
       return withReservation(getClient(), { kind: "batch", id: request.id, signal: options.signal }, async (begun) =>
         runBatchRequest({ ...(await begin(options)), ...begun }, request, { diagnose, ...options }),
@@ -156,8 +157,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
     },
 
     async runSeries(request, options) {
-      checkOptions("runSeries", seriesSchema, request, { second: seriesOptionsSchema });
-      checkOptions("runSeries", seriesOptionsSchema, options, { first: seriesSchema });
+      checkSchema("runSeries", seriesSchema, request, { second: seriesOptionsSchema });
+      checkSchema("runSeries", seriesOptionsSchema, options, { first: seriesSchema });
       const budget = toBaseUnits(request.budget, "budget", requireToken(context.token));
 
       const call = await begin(options);
@@ -166,7 +167,7 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
         const job = await request.getJob(period);
         if (job === undefined) return undefined;
         // A front end gives each period's draw a name of its own.
-        checkOptions("runSeries", job?.frontEnd === undefined ? periodSchema : jobSchema, job);
+        checkSchema("runSeries", job?.frontEnd === undefined ? periodSchema : jobSchema, job);
 
         const loaded = await toJobDraft(call, job, "period");
         tables.push(...loaded.tables.map((table) => ({ ...table, period })));
@@ -179,7 +180,7 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
     },
 
     async cancelJob(jobId, options = {}) {
-      checkOptions("cancelJob", cancelSchema, { ...options, jobId });
+      checkSchema("cancelJob", cancelSchema, { ...options, jobId });
       return cancelJob(getClient(), jobId, options);
     },
   };

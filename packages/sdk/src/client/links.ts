@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs/internal";
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema } from "../common/check-schema.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { hashJobCall } from "../jobs/find/call-hash.ts";
@@ -44,7 +44,7 @@ type Request = Omit<WithFrontEnd<LinkRequest>, "link" | "shows">;
 export function createLinkCalls(context: ConnectionContext, getClient: () => JobClient): FrontEndLinkCalls & LinkCalls {
   return {
     async announceLink(rules, options = {}) {
-      checkOptions("announceLink", rulesSchema, rules);
+      checkSchema("announceLink", rulesSchema, rules);
       await context.market.refresh?.(options.signal);
 
       const program = findProgram(rules.program, rules.settings);
@@ -55,8 +55,8 @@ export function createLinkCalls(context: ConnectionContext, getClient: () => Job
     },
 
     async runLink(given: Parameters<FrontEndLinkCalls["runLink"]>[0], options: RunLinkOptions = {}) {
-      checkOptions("runLink", linkSchema, given, { second: linkOptionsSchema });
-      checkOptions("runLink", linkOptionsSchema, options, { first: linkSchema });
+      checkSchema("runLink", linkSchema, given, { second: linkOptionsSchema });
+      checkSchema("runLink", linkOptionsSchema, options, { first: linkSchema });
       const { link, shows, ...request } = given;
       const { frontEnd } = request;
 

@@ -1,12 +1,13 @@
 import { programHashOf } from "@quorate/core/internal";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs/internal";
 import { describeReport } from "@quorate/tables";
+import { pickOptions } from "../common/pick-options.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { hashJson } from "../jobs/engine/identity.ts";
 import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { hashSource } from "../load/hash-source.ts";
-import { loadProgram } from "../load/load-program.ts";
+import { loadProgram, PROGRAM_SOURCE } from "../load/load-program.ts";
 import type { LoadedProgram, LoadOptions } from "../load/types.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
@@ -38,7 +39,7 @@ export async function loadWork(
     preview: request.localRun !== false,
     tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),
   };
-  const pkg = await loadProgram(request, options);
+  const pkg = await loadProgram(pickOptions(request, PROGRAM_SOURCE), options);
   for (const warning of findWarnings(pkg)) warn(warning);
 
   return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };

@@ -1,11 +1,11 @@
 import { addressSetting, urlSetting } from "@quorate/core/internal";
 import * as z from "zod";
+import type { Shape } from "../common/check-schema.ts";
+import type { BatchOptions } from "../jobs/batch/types.ts";
+import type { SeriesOptions } from "../jobs/series/run-series.ts";
 import type { RunOptions } from "../jobs/types.ts";
 import type { RunLinkOptions } from "../links/types.ts";
-import type { JobRequest } from "./job-request.ts";
-
-/** Makes the compiler keep a schema's members equal to its type's. */
-type Shape<T> = Record<keyof T, z.ZodType>;
+import type { BatchRequest, JobRequest, SeriesRequest } from "./job-request.ts";
 
 const text = z.string().min(1);
 const count = z.int().nonnegative().optional();
@@ -109,7 +109,7 @@ export const seriesSchema: z.ZodType = z.strictObject({
   shows: z.enum(["result", "program", "everything"]).optional(),
   evidence: z.boolean().optional(),
   getJob: z.function(),
-});
+} satisfies Shape<SeriesRequest>);
 
 /** Validates a `JobRequest`. */
 export const jobSchema: z.ZodType = z.strictObject({
@@ -136,7 +136,7 @@ export const batchSchema: z.ZodType = z.strictObject({
   perJob: count,
   sampleRate: z.number().optional(),
   retry: flag,
-});
+} satisfies Shape<BatchRequest>);
 
 const OPTIONS_SHAPE = {
   signal: z.instanceof(AbortSignal).optional(),
@@ -154,7 +154,7 @@ export const batchOptionsSchema: z.ZodType = z.strictObject({
   onProgress: callback,
   cache: z.object({ get: z.function(), put: z.function() }).optional(),
   concurrency: count,
-});
+} satisfies Shape<BatchOptions>);
 
 const RUN_OPTIONS_SHAPE = {
   ...OPTIONS_SHAPE,
@@ -171,7 +171,7 @@ export const seriesOptionsSchema: z.ZodType = z.strictObject({
   ...RUN_OPTIONS_SHAPE,
   onCertificate: z.function(),
   store: z.object({ load: z.function(), save: z.function() }).optional(),
-});
+} satisfies Shape<SeriesOptions>);
 
 /** Validates `RunOptions`. */
 export const runOptionsSchema: z.ZodType = z.strictObject({

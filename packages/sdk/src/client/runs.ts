@@ -1,4 +1,4 @@
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema } from "../common/check-schema.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { claim } from "../jobs/engine/claim.ts";
@@ -47,7 +47,7 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
   const bind =
     <Result>(name: string, act: (client: JobClient, id: string, signal?: AbortSignal) => Promise<Result>) =>
     async (id: string, options: Pick<RunOptions, "signal"> = {}): Promise<Result> => {
-      checkOptions(name, runIdSchema, { ...options, id });
+      checkSchema(name, runIdSchema, { ...options, id });
       return await act(getClient(), id, options.signal);
     };
 
@@ -57,8 +57,8 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
     eraseRun: bind("eraseRun", eraseRun),
 
     async resumeRun(id, given = {}) {
-      checkOptions("resumeRun", runIdSchema, { id });
-      checkOptions("resumeRun", runOptionsSchema, given);
+      checkSchema("resumeRun", runIdSchema, { id });
+      checkSchema("resumeRun", runOptionsSchema, given);
       const options = { ...getRunDefaults(context), ...given };
       await context.market.refresh?.(options.signal);
 

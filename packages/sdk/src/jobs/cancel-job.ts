@@ -1,4 +1,4 @@
-import { systemClock } from "@quorate/core/internal";
+import { checkOptions, systemClock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";
@@ -18,8 +18,10 @@ import type { RunOptions } from "./types.ts";
 export async function cancelJob(
   client: JobClient,
   jobId: Hex,
-  { signal }: Pick<RunOptions, "signal"> = {},
+  options: Pick<RunOptions, "signal"> = {},
 ): Promise<CanceledRequest> {
+  checkOptions("cancelJob", options, { signal: true });
+  const { signal } = options;
   const canceled = await getRuntime(client).opener.cancel(jobId, signal);
 
   const run = await findRun(client.runStore, jobId);

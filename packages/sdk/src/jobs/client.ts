@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import type { PackageRunner } from "../programs/preview-package.ts";
 import type { RunStore } from "../store/run-store.ts";
 import type { RequesterContext } from "./steps/context.ts";
@@ -29,8 +30,41 @@ export type JobClient = JobClientOptions & { readonly requester: Requester };
 
 const contexts = new WeakMap<JobClient, RequesterContext>();
 
+const JOB_CLIENT_OPTIONS: OptionNames<JobClientOptions & Pick<JobClient, "requester">> = {
+  // A client may be spread into the options of another.
+  requester: true,
+  client: true,
+  contract: true,
+  relays: true,
+  keyStore: true,
+  trustPolicy: true,
+  history: true,
+  trackRecords: true,
+  roster: true,
+  clock: true,
+  logger: true,
+  signer: true,
+  via: { chain: true, relays: true, both: true },
+  leastRelays: true,
+  sources: true,
+  fromBlock: true,
+  confirmations: true,
+  pollIntervalMs: true,
+  selfHelp: { off: true, late: true, always: true },
+  secret: true,
+  earlierSecrets: true,
+  makePackage: true,
+  openResult: true,
+  runStore: true,
+  dailyJobBudget: true,
+  run: true,
+  referenceRun: true,
+  sending: true,
+};
+
 /** Creates the client that `runJob` and the other workflows take. Keep it: its calls share one queue. */
 export function createJobClient(options: JobClientOptions): JobClient {
+  checkOptions("createJobClient", options, JOB_CLIENT_OPTIONS);
   const context = createRequesterContext(options);
   const client = { ...options, requester: bindRequester(context, options) };
   contexts.set(client, context);

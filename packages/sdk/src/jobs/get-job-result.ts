@@ -1,5 +1,6 @@
 import {
   blocksOf,
+  checkOptions,
   FatalError,
   isQuorateError,
   RetryableError,
@@ -146,6 +147,7 @@ export async function waitForSettlement(
   jobId: Hex,
   options: Pick<RunOptions, "signal" | "onEvent"> & Pick<WatchJobOptions, "throwOnLostPayment"> = {},
 ): Promise<JobView> {
+  checkOptions("waitForSettlement", options, { signal: true, onEvent: true, throwOnLostPayment: "boolean" });
   const { signal, onEvent, throwOnLostPayment } = options;
 
   let last: JobView | undefined;

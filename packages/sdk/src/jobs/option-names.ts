@@ -1,40 +1,18 @@
 // What the job workflows take, for `checkArguments`.
-import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
+import { checkArguments, type OptionNames } from "@quorate/core/internal";
 import type { BatchOptions, BatchParameters } from "./batch/types.ts";
-import type { JobOptions } from "./steps/request/job-options.ts";
+import { JOB_OPTIONS } from "./steps/request/job-options.ts";
 import type { RunOptions, RunParameters } from "./types.ts";
-
-/** A job's terms. */
-export const JOB_OPTIONS: OptionNames<JobOptions> = {
-  token: true,
-  priceCeiling: true,
-  bond: true,
-  carrierFee: true,
-  seats: true,
-  quorum: true,
-  spares: true,
-  shadows: true,
-  calloutBps: true,
-  standbyBps: true,
-  commitWindow: true,
-  revealWindow: true,
-  acceptProbation: true,
-  welcomeNewcomers: true,
-  setVotes: true,
-  callback: true,
-  callbackGas: true,
-  offerWindow: true,
-};
 
 const SHARED_PARAMETERS = {
   package: true,
   options: true,
-  replication: true,
-  secondPanel: true,
+  replication: { majority: true, "two-first": true },
+  secondPanel: "boolean",
   maxTotal: true,
   id: true,
   label: true,
-  public: true,
+  public: "boolean",
 } as const;
 
 const SHARED_OPTIONS = {
@@ -54,7 +32,7 @@ export const RUN_PARAMETERS: OptionNames<RunParameters> = {
   autoLimits: true,
   preferred: true,
   excluded: true,
-  via: true,
+  via: { chain: true, relays: true, both: true },
   snapshot: true,
 };
 
@@ -63,11 +41,11 @@ export const RUN_OPTIONS: OptionNames<RunOptions> = {
   ...SHARED_OPTIONS,
   confirmSecondPanel: true,
   pendingPayment: true,
-  redelivery: true,
+  redelivery: "boolean",
   onResult: true,
   minOffers: true,
-  waitForSpares: true,
-  verify: true,
+  waitForSpares: "boolean",
+  verify: "boolean",
 };
 
 /** The second argument of `runBatch`. */
@@ -77,7 +55,7 @@ export const BATCH_PARAMETERS: OptionNames<BatchParameters> = {
   perJob: true,
   sampleRate: true,
   fingerprint: true,
-  retry: true,
+  retry: "boolean",
   earlier: true,
 };
 

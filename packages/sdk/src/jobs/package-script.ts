@@ -1,4 +1,4 @@
-import { FatalError, utf8 } from "@quorate/core/internal";
+import { checkOptions, FatalError, utf8 } from "@quorate/core/internal";
 import { PROJECT_ENGINES, withLauncher } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../common/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
@@ -17,12 +17,9 @@ export type PackageScriptParameters = {
 };
 
 /** Makes the `package` of a run from JavaScript and data in memory, as in a browser. The script's file is `main.js`. */
-export function packageScript({
-  script,
-  files = {},
-  args = [],
-  limits,
-}: PackageScriptParameters): RunParameters["package"] {
+export function packageScript(parameters: PackageScriptParameters): RunParameters["package"] {
+  checkOptions("packageScript", parameters, { script: true, files: true, args: true, limits: true });
+  const { script, files = {}, args = [], limits } = parameters;
   const data = encodeFiles(files);
   if (data.has(PROGRAM))
     throw new FatalError("USAGE_FILE", `${PROGRAM} is the script's name. Give the file another one.`);

@@ -1,5 +1,5 @@
+import { checkArguments } from "@quorate/core/internal";
 import type { Hex } from "viem";
-import { checkArguments } from "../common/check-arguments.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { RunStore } from "../store/run-store.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";

@@ -1,7 +1,7 @@
 // Adds what a loaded program carries to the parameters of a low-level call.
 import type { Package } from "@quorate/core";
-import { pickOptions } from "../common/check-arguments.ts";
 import { toPackage } from "../common/encode-files.ts";
+import { pickOptions } from "../common/pick-options.ts";
 import type { BatchParameters } from "./batch/types.ts";
 import type { JobClient } from "./client.ts";
 import { hashBatchCall, hashJobCall } from "./find/call-hash.ts";

@@ -11,7 +11,7 @@ import type { TableMapping } from "@quorate/tables/internal";
 import type { Address } from "viem";
 import * as z from "zod";
 import { requireAccount } from "../chain/sending/send-call.ts";
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema } from "../common/check-schema.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import { parseTableMapping } from "../programs/tables/record.ts";
 import type { RunStore } from "../store/run-store.ts";
@@ -90,8 +90,8 @@ export async function announceLink(
   parameters: AnnounceLinkParameters,
   options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<AnnouncedLink> {
-  checkOptions("announceLink", parametersSchema, parameters);
-  checkOptions("announceLink", optionsSchema, options);
+  checkSchema("announceLink", parametersSchema, parameters);
+  checkSchema("announceLink", optionsSchema, options);
   const { name, keepLines, skipLines, requester = requireAccount(client.client).address } = parameters;
 
   const program = findProgram(parameters.program, parameters.settings);

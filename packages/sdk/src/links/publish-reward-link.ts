@@ -1,7 +1,9 @@
 import {
+  checkOptions,
   concatBytes,
   FatalError,
   MAX_BLOCK_BYTES,
+  type OptionNames,
   type Request,
   requestTypes,
   utf8,
@@ -72,6 +74,14 @@ export type PublishedRewardLink = {
 type SealedList = { readonly root: Hex; readonly sealed: Uint8Array };
 type Call = { readonly signal: AbortSignal | undefined };
 
+const PUBLISH_REWARD_LINK_PARAMETERS: OptionNames<PublishRewardLinkParameters> = {
+  distributor: true,
+  app: true,
+  file: true,
+  list: true,
+  signal: true,
+};
+
 /**
  * Makes or renews the one link on which a distributor's members claim, and adds a list to it. Adding takes one
  * transaction from the link's publisher, and other accounts only renew. Repeating a call, also after a crash, adds
@@ -85,6 +95,7 @@ export async function publishRewardLink(
   client: PublisherClient,
   parameters: PublishRewardLinkParameters,
 ): Promise<PublishedRewardLink> {
+  checkOptions("publishRewardLink", parameters, PUBLISH_REWARD_LINK_PARAMETERS);
   const { distributor, file, list, signal } = parameters;
   const source = file === undefined ? await createLink(client, distributor) : parseLinkFile(file);
   const { link, announcement, block, active, proposed } = await openRewardLink(client, source, { signal });

@@ -1,13 +1,14 @@
 import { utf8 } from "@quorate/core/internal";
 import * as z from "zod";
-import { checkOptions } from "../common/check-options.ts";
+import { checkSchema } from "../common/check-schema.ts";
 import { MAX_LABEL } from "../common/schemas.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
-import { JOB_OPTIONS, RUN_OPTIONS } from "../jobs/option-names.ts";
+import { RUN_OPTIONS } from "../jobs/option-names.ts";
 import { getDrawSettings } from "../jobs/prepare/draw.ts";
 import type { JobDraft } from "../jobs/prepare/types.ts";
+import { JOB_OPTIONS } from "../jobs/steps/request/job-options.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { OpenedLink } from "../verify/read/read-link.ts";
 import { requireNoPrivateFilters } from "./link-notes.ts";
@@ -49,8 +50,8 @@ export async function runLink(
   parameters: RunLinkParameters,
   options: RunLinkOptions = {},
 ): Promise<RunLinkOutput & { readonly warnings: readonly string[] }> {
-  checkOptions("runLink", parametersSchema, parameters);
-  checkOptions("runLink", optionsSchema, options, { second: parametersSchema });
+  checkSchema("runLink", parametersSchema, parameters);
+  checkSchema("runLink", optionsSchema, options, { second: parametersSchema });
   const { link, shows, data, ...terms } = parameters;
 
   const warnings: string[] = [];

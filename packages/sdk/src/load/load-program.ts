@@ -1,9 +1,39 @@
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { carryIdentities } from "../jobs/to-draft.ts";
 import { hashCollected, hashContent, hashLoad, hashNamed, hashPackage, listPaths } from "./hash-source.ts";
 import { makeProgram } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
-import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
+import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
+
+const LOAD_OPTIONS: OptionNames<LoadContext> = {
+  folder: true,
+  isPublic: "boolean",
+  rehearse: "boolean",
+  ask: true,
+  confirmMapping: true,
+  findProgram: true,
+  spelling: true,
+  origins: true,
+  preview: "boolean",
+  tasks: true,
+};
+
+/** The members of a job request that `loadProgram` takes. */
+export const PROGRAM_SOURCE: OptionNames<ProgramSource> = {
+  program: true,
+  project: "boolean",
+  data: true,
+  files: true,
+  localFiles: "boolean",
+  stdin: true,
+  args: true,
+  env: true,
+  runtime: true,
+  limits: true,
+  settings: true,
+  table: true,
+};
 
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
@@ -18,6 +48,8 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
+  checkOptions("loadProgram", source, PROGRAM_SOURCE);
+  checkOptions("loadProgram", options, LOAD_OPTIONS);
   const named = await hashNamed(source, options);
   const { prompts, answers } = recordAnswers(options);
   const { loadOtherLists, collected, ...pkg } = await makeProgram(source, { ...options, ...prompts });

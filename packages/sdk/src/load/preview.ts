@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { isQuorateError, type Package, ReportCode } from "@quorate/core/internal";
+import { checkOptions, isQuorateError, type Package, ReportCode } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/internal/node";
 import type { PreviewOptions } from "../programs/preview-package.ts";
@@ -50,6 +50,7 @@ export async function previewOwn(
   isolated: typeof runIsolated = runIsolated,
   preview: PreviewOptions = {},
 ): Promise<RunResult> {
+  checkOptions("previewOwn", preview, { headroom: true, timeShift: true });
   try {
     return await previewIsolated(pkg, signal, (given, options) => isolated(given, { ...options, ...preview }));
   } catch (error) {

@@ -1,12 +1,20 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core/internal";
+import {
+  checkArguments,
+  getBackoffMs,
+  isQuorateError,
+  type OptionNames,
+  pause,
+  type Request,
+  RetryableError,
+  termsOf,
+} from "@quorate/core/internal";
 import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../chain/actions/get-job.ts";
 import { encodeSettleJob } from "../chain/actions/settle-job.ts";
 import { ContractRefused } from "../chain/errors/errors.ts";
 import { type BlockHead, getBlockHead } from "../chain/reading/head.ts";
 import { read } from "../chain/reading/read.ts";
-import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
 import { hasAddress } from "../jobs/steps/offers/gather-offers.ts";
 import { isVersion1 } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
@@ -50,7 +58,7 @@ const OPTIONS: OptionNames<KeepOrderOptions> = {
   maxLockSeconds: true,
   preferred: true,
   excluded: true,
-  eager: true,
+  eager: "boolean",
   wait: true,
 };
 
@@ -176,9 +184,9 @@ class OrderKeeper {
 
   /** Reads the head first, so that the state is at least as new. */
   async #read(): Promise<{ readonly head: BlockHead; readonly state: OrderState }> {
-    const { client, signal } = this.#context;
+    const { client, signal, jobOrders, orderId } = this.#context;
     signal.throwIfAborted();
-    return { head: await getBlockHead(client), state: await getOrderState(client, this.#context) };
+    return { head: await getBlockHead(client), state: await getOrderState(client, { jobOrders, orderId }) };
   }
 
   #wait(until: number, { number: seenBlock }: BlockHead, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,12 @@
 import { jobOrdersAbi } from "@quorate/abi";
-import { FatalError, isQuorateError, pause } from "@quorate/core/internal";
+import {
+  checkArguments,
+  checkOptions,
+  FatalError,
+  isQuorateError,
+  type OptionNames,
+  pause,
+} from "@quorate/core/internal";
 import {
   type Address,
   type EncodeFunctionDataParameters,
@@ -13,7 +20,7 @@ import { getApprovalCalls } from "../chain/actions/paying/pay-and-send.ts";
 import type { MarketClient } from "../chain/clients/market-client.ts";
 import { requireAccount, sendCall } from "../chain/sending/send-call.ts";
 import type { EncodedCall, WriteOptions, WriteResult } from "../chain/sending/types.ts";
-import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
+import { WRITE_OPTIONS } from "../chain/sending/write-action.ts";
 import { getOrderId, type Order, type OrderTerms, type PlacedOrder } from "./order.ts";
 import { withOrderErrors } from "./order-errors.ts";
 import { toPlacedOrder } from "./read-orders.ts";
@@ -58,6 +65,14 @@ export type DepositOrderFundsParameters = OrderWriteOptions & {
 /** How often to poll for a mined approval. Behind a load balancer, the next RPC server may be a few blocks behind. */
 const MAX_POLLS = 10;
 
+const DEPOSIT_ORDER_FUNDS_PARAMETERS: OptionNames<DepositOrderFundsParameters> = {
+  ...WRITE_OPTIONS,
+  jobOrders: true,
+  token: true,
+  account: true,
+  amount: true,
+};
+
 /**
  * Approves and deposits tokens, to pay for a consumer's orders or to cover a keeper's stakes.
  *
@@ -65,8 +80,10 @@ const MAX_POLLS = 10;
  */
 export async function depositOrderFunds(
   client: MarketClient,
-  { token, amount, account, ...options }: DepositOrderFundsParameters,
+  parameters: DepositOrderFundsParameters,
 ): Promise<WriteResult> {
+  checkOptions("depositOrderFunds", parameters, DEPOSIT_ORDER_FUNDS_PARAMETERS);
+  const { token, amount, account, ...options } = parameters;
   const { jobOrders, onSigned: _onSigned, onSent: _onSent, ...waiting } = options;
   const payer = requireAccount(client).address;
   await requireTokens(client, { token, payer, amount });
@@ -92,15 +109,25 @@ export type WithdrawOrderFundsParameters = OrderWriteOptions & {
   readonly amount: bigint;
 };
 
+const WITHDRAW_ORDER_FUNDS_PARAMETERS: OptionNames<WithdrawOrderFundsParameters> = {
+  ...WRITE_OPTIONS,
+  jobOrders: true,
+  token: true,
+  to: true,
+  amount: true,
+};
+
 /**
  * Withdraws from the wallet's balance in `JobOrders`.
  *
  * @throws `ORDER_FUNDS_MISSING`; the errors of a write action.
  */
-export function withdrawOrderFunds(
+export async function withdrawOrderFunds(
   client: MarketClient,
-  { token, to, amount, ...options }: WithdrawOrderFundsParameters,
+  parameters: WithdrawOrderFundsParameters,
 ): Promise<WriteResult> {
+  checkOptions("withdrawOrderFunds", parameters, WITHDRAW_ORDER_FUNDS_PARAMETERS);
+  const { token, to, amount, ...options } = parameters;
   return send(client, options, { functionName: "withdraw", args: [token, to, amount] });
 }
 
@@ -151,9 +178,7 @@ export async function placeOrder(
   client: MarketClient,
   parameters: PlaceOrderParameters,
 ): Promise<WriteResult & PlacedOrder> {
-  checkArguments("placeOrder", { parameters: [parameters, ORDER_PARAMETERS], terms: [parameters.terms, TERMS] }, [
-    "confirm",
-  ]);
+  checkArguments("placeOrder", { parameters: [parameters, ORDER_PARAMETERS], terms: [parameters.terms, TERMS] });
   const { programId, input, terms, ...options } = parameters;
 
   const sent = await send(client, options, { functionName: "placeOrder", args: [programId, input, terms] });

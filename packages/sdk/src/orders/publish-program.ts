@@ -1,10 +1,10 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError } from "@quorate/core";
+import { checkArguments, type OptionNames } from "@quorate/core/internal";
 import { type Address, bytesToHex, encodeFunctionData, size } from "viem";
 import type { MarketClient } from "../chain/clients/market-client.ts";
 import { sendCall } from "../chain/sending/send-call.ts";
 import type { WriteOptions, WriteResult } from "../chain/sending/types.ts";
-import { checkArguments, type OptionNames } from "../common/check-arguments.ts";
 import { listProgramFiles, type OrderProgram } from "./program.ts";
 
 /** Nodes don't relay a transaction above 128 KiB. This leaves room for its other fields. */
@@ -37,7 +37,7 @@ export async function publishOrderProgram(
   client: MarketClient,
   parameters: PublishOrderProgramParameters,
 ): Promise<WriteResult> {
-  checkArguments("publishOrderProgram", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+  checkArguments("publishOrderProgram", { parameters: [parameters, PARAMETERS] });
   const { jobOrders, program, ...options } = parameters;
 
   const files = listProgramFiles(program.package).map(({ name, content }) => ({ name, content: bytesToHex(content) }));

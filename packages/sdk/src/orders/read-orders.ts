@@ -1,5 +1,6 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError, RetryableError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import { type Address, encodeEventTopics, type Hex, sha256, zeroAddress } from "viem";
 import type { MarketClient } from "../chain/clients/market-client.ts";
 import { type FoundLog, findLogs } from "../chain/reading/find-log.ts";
@@ -41,10 +42,9 @@ export type OrderState = {
  *
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `CONTRACT_ANSWER_UNKNOWN`.
  */
-export async function getOrderState(
-  client: MarketClient,
-  { jobOrders, orderId }: OrderParameters,
-): Promise<OrderState> {
+export async function getOrderState(client: MarketClient, parameters: OrderParameters): Promise<OrderState> {
+  checkOptions("getOrderState", parameters, { jobOrders: true, orderId: true, signal: true });
+  const { jobOrders, orderId } = parameters;
   const { orderedAt, settledAfter, keeper, stake, ...stored } = await read(
     client.public.readContract({ address: jobOrders, abi: jobOrdersAbi, functionName: "stateOf", args: [orderId] }),
   );

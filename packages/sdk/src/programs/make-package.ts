@@ -1,5 +1,6 @@
 import {
   type Block,
+  checkOptions,
   contentHashOf,
   derivePackageKeys,
   type EncryptedPackage,
@@ -8,6 +9,7 @@ import {
   generatePackageKey,
   hashRequirements,
   type Manifest,
+  type OptionNames,
   type Package,
   type Requirements,
   requirementsOf,
@@ -16,6 +18,17 @@ import {
 } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { encodeFiles } from "../common/encode-files.ts";
+
+/** What {@link makePackage} reads. */
+export const MAKE_PACKAGE_PARAMETERS: OptionNames<MakePackageParameters> = {
+  manifest: true,
+  files: true,
+  packageKey: true,
+  shared: true,
+};
+
+/** What `loadProgram` adds to a package, which may be passed whole. */
+const LOADED_MEMBERS = { isRehearsal: true, notes: true, tables: true, sends: true };
 
 /** Parameters of {@link makePackage}. */
 export type MakePackageParameters = {
@@ -59,6 +72,7 @@ export type PackageMaker = (
  * @throws FatalError `MANIFEST_MALFORMED`, `PACKAGE_MALFORMED`, `PACKAGE_TOO_LARGE`.
  */
 export function makePackage(parameters: MakePackageParameters): PreparedPackage {
+  checkOptions("makePackage", parameters, { ...MAKE_PACKAGE_PARAMETERS, ...LOADED_MEMBERS });
   const files = encodeFiles(parameters.files);
   const names = new Set([...Object.keys(parameters.manifest.shared ?? {}), ...(parameters.shared ?? [])]);
   const shared = [...names].flatMap((name) => {

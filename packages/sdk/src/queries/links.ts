@@ -1,5 +1,5 @@
 // A site requests consent by linking to a hosted web app, which redirects back with the consent.
-import { type Hex, toLinkPart } from "@quorate/core/internal";
+import { checkOptions, type Hex, toLinkPart } from "@quorate/core/internal";
 import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs/internal";
 import { type LinkParameters, linkTo, returned } from "@quorate/receipt-check/internal/links";
 import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
@@ -22,6 +22,7 @@ const CONSENT = "#quorate-consent=";
  * @throws FatalError `RETURN_ADDRESS_INVALID`; `CONSENT_REQUEST_INVALID` naming the fields.
  */
 export function consentLink(request: ConsentRequest, parameters: LinkParameters): string {
+  checkOptions("consentLink", parameters, { app: true, back: true });
   const json = consentRequestToJson(request);
   return linkTo(`consent/${toLinkPart(json)}`, parameters, parseConsentRequest(json).askerName);
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { checkOptions } from "@quorate/core/internal";
 import { tryLock, writeFileAtomic } from "@quorate/core/internal/node";
 import { checkRunKey, type RunStore } from "./run-store.ts";
 
@@ -13,7 +14,9 @@ export type FileRunStoreOptions = {
  * A run store in a folder. Its locks are the kernel's: they exclude other threads, processes and containers, and a
  * crash releases them.
  */
-export function fileRunStore({ directory }: FileRunStoreOptions): RunStore {
+export function fileRunStore(options: FileRunStoreOptions): RunStore {
+  checkOptions("fileRunStore", options, { directory: true });
+  const { directory } = options;
   const toPath = (key: string): string => join(directory, `${checkRunKey(key)}.json`);
   const create = (): Promise<unknown> => mkdir(directory, { recursive: true, mode: 0o700 });
   return {

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import compression from "compression";
 import express from "express";
 import helmet from "helmet";
@@ -36,12 +37,9 @@ export type RunningWeb = {
  *
  * @throws FatalError `WEB_NOT_BUILT` when the files are missing, `PORT_IN_USE`.
  */
-export async function startWeb({
-  host = "127.0.0.1",
-  port,
-  config,
-  folder = siteFolder,
-}: WebOptions): Promise<RunningWeb> {
+export async function startWeb(options: WebOptions): Promise<RunningWeb> {
+  checkOptions("startWeb", options, { host: true, port: true, config: true, folder: true });
+  const { host = "127.0.0.1", port, config, folder = siteFolder } = options;
   const app = createWebHandler(() => config, folder);
 
   // Guards a public server against slow clients. Browsers send their headers at once.

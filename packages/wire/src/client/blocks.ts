@@ -1,6 +1,7 @@
 // Stores and fetches content-addressed blocks.
 import {
   type Clock,
+  checkOptions,
   isQuorateError,
   MAX_BLOCK_BYTES,
   type MarketDomain,
@@ -97,7 +98,9 @@ export function createBlockCalls(
   }
 
   return {
-    putBlock: async (cid, bytes, { signal, until, uploader }: PutBlockOptions = {}) => {
+    putBlock: async (cid, bytes, options: PutBlockOptions = {}) => {
+      checkOptions("putBlock", options, { signal: true, until: true, uploader: true });
+      const { signal, until, uploader } = options;
       if (!(await verifyBlockAsync(cid, bytes))) {
         throw relayError("BLOCK_MISMATCH", `The bytes don't match ${cid.slice(0, 80)}, or are larger than 1 MiB.`);
       }
@@ -117,7 +120,10 @@ export function createBlockCalls(
       });
     },
 
-    getBlock: (cid, { signal }: CallOptions = {}) => askAny(cid, signal, (...from) => fetchBlock(cid, ...from)),
+    getBlock: async (cid, options: CallOptions = {}) => {
+      checkOptions("getBlock", options, { signal: true });
+      return askAny(cid, options.signal, (...from) => fetchBlock(cid, ...from));
+    },
 
     checkBlock: (cid, { signal }: CallOptions = {}) =>
       askAny(cid, signal, async (url, inner, onBytes) => {

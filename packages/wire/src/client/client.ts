@@ -1,8 +1,10 @@
 import {
   type Address,
+  checkOptions,
   FatalError,
   type Hex,
   isQuorateError,
+  type OptionNames,
   RetryableError,
   silentLogger,
   systemClock,
@@ -48,6 +50,21 @@ const hasEntries = ({ size }: ReadonlyMap<string, unknown>): boolean => size > 0
 const hasProfiles = (records: readonly SignedRecord[]): boolean => records.length > 0;
 const hasProfile = (record: SignedRecord | undefined): boolean => record !== undefined;
 
+const RELAY_CLIENT_OPTIONS: OptionNames<RelayClientOptions> = {
+  urls: true,
+  getUrls: true,
+  domain: true,
+  confirmAgents: true,
+  fetch: true,
+  clock: true,
+  logger: true,
+  signal: true,
+  timeoutMs: true,
+  attempts: true,
+  graceMs: true,
+  waitMs: true,
+};
+
 /**
  * Creates a client for several untrusted relays. It writes to all, reads from all, verifies everything, and limits the
  * size and duration of every response. One relay that lies, hangs or floods doesn't affect the others.
@@ -55,6 +72,7 @@ const hasProfile = (record: SignedRecord | undefined): boolean => record !== und
  * @throws FatalError `INVALID_RELAY_URL` for a URL that isn't HTTP or HTTPS, or unless there are 1 to 16 URLs.
  */
 export function createRelayClient(options: RelayClientOptions): RelayClient {
+  checkOptions("createRelayClient", options, RELAY_CLIENT_OPTIONS);
   const initial = parseUrls(options.urls);
   const getUrls = (): readonly string[] => (options.getUrls === undefined ? initial : parseUrls(options.getUrls()));
   const isFixed = options.getUrls === undefined;
@@ -95,7 +113,9 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     clockBehindS: clocks.behindS,
     ...createBlockCalls(fanOut, fetch_, { timeoutMs, domain, clock }),
 
-    publish: async (envelope, { signal }: CallOptions = {}) => {
+    publish: async (envelope, options: CallOptions = {}) => {
+      checkOptions("publish", options, { signal: true });
+      const { signal } = options;
       const json = JSON.stringify(encodeEnvelope(envelope));
       assertSize(json, MAX_MESSAGE_BYTES, "INVALID_MESSAGE", "message");
       return writeAll(`The ${envelope.kind} message`, signal, (url, inner) =>
@@ -103,15 +123,19 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       );
     },
 
-    subscribe: (topic: Hex, subscribeOptions: SubscribeOptions = {}): Subscription =>
-      createSubscription(
+    subscribe: (topic: Hex, subscribeOptions: SubscribeOptions = {}): Subscription => {
+      checkOptions("subscribe", subscribeOptions, { signal: true, after: true, isQuiet: "boolean" });
+      return createSubscription(
         { getUrls, isFixed, domain, fetch: fetch_, clock, logger, signal: options.signal, timeoutMs, waitMs, verified },
         topic,
         subscribeOptions,
-      ),
+      );
+    },
 
-    list: (topic, { signal, cursors } = {}) =>
-      withSignal(signal, async (inner) => {
+    list: async (topic, options = {}) => {
+      checkOptions("list", options, { signal: true, cursors: true });
+      const { signal, cursors } = options;
+      return withSignal(signal, async (inner) => {
         const { values, errors } = await askAll(inner, neverSufficient, (url) =>
           withDeadline(fetch_, inner, timeoutMs, async (limited) => {
             const request = { url, topic, after: cursors?.get(url), timeoutMs, ...limited };
@@ -125,9 +149,12 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         return [...merged]
           .sort(([a, first], [b, second]) => first.createdAt - second.createdAt || (a < b ? -1 : 1))
           .map(([, envelope]) => envelope);
-      }),
+      });
+    },
 
-    putProfile: async (profile, { signal }: CallOptions = {}) => {
+    putProfile: async (profile, options: CallOptions = {}) => {
+      checkOptions("putProfile", options, { signal: true });
+      const { signal } = options;
       const json = JSON.stringify(encodeProfile(profile));
       assertSize(json, MAX_PROFILE_BYTES, "INVALID_PROFILE", "profile");
       return writeAll("The profile", signal, (url, inner) =>
@@ -135,14 +162,18 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       );
     },
 
-    putPresence: async (presence, { signal }: CallOptions = {}) => {
+    putPresence: async (presence, options: CallOptions = {}) => {
+      checkOptions("putPresence", options, { signal: true });
+      const { signal } = options;
       const json = JSON.stringify(encodePresence(presence));
       return writeAll("The sign of life", signal, (url, inner) =>
         send("PUT", routeUrl(url, routes.putPresence, { provider: presence.provider }), json, inner),
       );
     },
 
-    putTerms: async (statement, { signal }: CallOptions = {}) => {
+    putTerms: async (statement, options: CallOptions = {}) => {
+      checkOptions("putTerms", options, { signal: true });
+      const { signal } = options;
       const json = JSON.stringify(encodeTerms(statement));
       assertSize(json, MAX_PROFILE_BYTES, "INVALID_PROFILE", "statement of terms");
       return writeAll("The terms", signal, async (url, inner) => {
@@ -150,8 +181,10 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       });
     },
 
-    listTerms: (records, { signal }: CallOptions = {}) =>
-      withSignal(signal, async (inner) => {
+    listTerms: async (records, options: CallOptions = {}) => {
+      checkOptions("listTerms", options, { signal: true });
+      const { signal } = options;
+      return withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll<ReadonlyMap<string, TermsStatement>>(inner, hasEntries, (url) =>
           withDeadline(fetch_, inner, 2 * timeoutMs, (limited) =>
@@ -160,10 +193,13 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         );
         if (values.length === 0) throw noneAnswered("The terms", errors);
         return newestTerms(values, records, domain);
-      }),
+      });
+    },
 
-    listProfiles: ({ signal }: CallOptions = {}) =>
-      withSignal(signal, async (inner) => {
+    listProfiles: async (options: CallOptions = {}) => {
+      checkOptions("listProfiles", options, { signal: true });
+      const { signal } = options;
+      return withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll(inner, hasProfiles, (url) =>
           withDeadline(fetch_, inner, 2 * timeoutMs, (limited) =>
@@ -172,10 +208,13 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         );
         if (values.length === 0) throw noneAnswered("The profiles", errors);
         return mergeRecords(values);
-      }),
+      });
+    },
 
-    getProfile: (provider: Address, { signal }: CallOptions = {}) =>
-      withSignal(signal, async (inner) => {
+    getProfile: async (provider: Address, options: CallOptions = {}) => {
+      checkOptions("getProfile", options, { signal: true });
+      const { signal } = options;
+      return withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll(inner, hasProfile, async (url) => {
           try {
@@ -195,10 +234,13 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         if (values.length === 0) throw noneAnswered(`The profile of ${provider}`, errors);
 
         return (await mergeRecords(values.map((record) => (record === undefined ? [] : [record]))))[0];
-      }),
+      });
+    },
 
-    status: ({ signal, sender } = {}) =>
-      withSignal(signal, async (inner) => {
+    status: async (options = {}) => {
+      checkOptions("status", options, { signal: true, sender: true });
+      const { signal, sender } = options;
+      return withSignal(signal, async (inner) => {
         const readInfo = async (url: string) => {
           const target = routeUrl(url, routes.getInfo, {}, { sender });
           const headers = { accept: "application/json" };
@@ -212,7 +254,8 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         return outcomes.map(
           ({ url, value, error }): RelayState => (error === undefined ? { url, info: value } : { url, error }),
         );
-      }),
+      });
+    },
   };
 }
 

@@ -1,4 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import * as z from "zod";
 import { badResponse, type Exchange, exchangeBytes, parseJson } from "../client/transport.ts";
 import { describeIssues } from "../internal/primitives.ts";
@@ -78,6 +79,7 @@ const subjectRoutes: Readonly<Record<SubjectAction, Route>> = {
  * @throws FatalError `INVALID_DOMAIN_URL` if the URL isn't HTTP or HTTPS.
  */
 export function createDomainClient(options: DomainClientOptions): DomainClient {
+  checkOptions("createDomainClient", options, { url: true, fetch: true, signal: true, timeoutMs: true });
   const base = URL.canParse(options.url) ? new URL(options.url) : undefined;
   if (base === undefined || (base.protocol !== "https:" && base.protocol !== "http:") || base.username !== "") {
     throw new FatalError(

@@ -10,7 +10,15 @@ import {
   type Workers,
   whileLeading,
 } from "@quorate/cluster/internal";
-import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core/internal";
+import {
+  type Address,
+  type Clock,
+  checkOptions,
+  type Logger,
+  type OptionNames,
+  silentLogger,
+  systemClock,
+} from "@quorate/core/internal";
 import { engines } from "@quorate/sandbox/internal";
 import { confirmAgents, isContractAccount } from "@quorate/sdk/internal";
 import { fileRunStore } from "@quorate/sdk/node";
@@ -68,6 +76,17 @@ export function getAgentStorage(dataDir: string): StorageLayout {
   return { folder: dataDir, files: Object.values(FILES) };
 }
 
+const RUN_AGENT_PORTS: OptionNames<RunAgentPorts> = {
+  account: true,
+  sandbox: true,
+  isHostTried: "boolean",
+  logger: true,
+  clock: true,
+  readProfile: true,
+  onStandby: true,
+  onReady: true,
+};
+
 /**
  * Runs a provider's agent until aborted. Unfinished work resumes at the next start. If its data is in PostgreSQL, it
  * stays on standby while another agent is the leader.
@@ -77,6 +96,7 @@ export function getAgentStorage(dataDir: string): StorageLayout {
  *   folder, or a follower error such as `CHAIN_RESET`.
  */
 export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAgentPorts = {}): Promise<void> {
+  checkOptions("runAgent", ports, RUN_AGENT_PORTS);
   const config = await parseConfig(input);
   const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await loadAccount(config));

@@ -1,6 +1,7 @@
+import { checkOptions } from "@quorate/core/internal";
 import { type Address, erc20Abi } from "viem";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link approveToken}. */
 export type ApproveTokenParameters = WriteOptions & {
@@ -12,8 +13,15 @@ export type ApproveTokenParameters = WriteOptions & {
 const encodeApprove = createEncoder(erc20Abi, "approve");
 
 /** Encodes the call that {@link approveToken} sends, without sending it. It goes to the token, not the market. */
-export const encodeApproveToken: Encode<ApproveTokenParameters> = ({ token, market, amount }) =>
-  encodeApprove({ market: token, spender: market, amount });
+export const encodeApproveToken: Encode<ApproveTokenParameters> = (parameters) => {
+  checkOptions("encodeApproveToken", parameters, { token: true, market: true, amount: true });
+  const { token, market, amount } = parameters;
+  return encodeApprove({ market: token, spender: market, amount });
+};
 
 /** Approves the market to spend the account's tokens. `deposit` needs this if the token doesn't support permits. */
-export const approveToken: Write<ApproveTokenParameters> = writeAction(encodeApproveToken);
+export const approveToken: Write<ApproveTokenParameters> = checkedAction(
+  "approveToken",
+  { token: true, amount: true },
+  writeAction(({ token, market, amount }) => encodeApproveToken({ token, market, amount })),
+);

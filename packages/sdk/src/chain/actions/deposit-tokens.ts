@@ -1,7 +1,8 @@
-import { type Hex, isQuorateError, pause } from "@quorate/core/internal";
+import { checkOptions, type Hex, isQuorateError, type OptionNames, pause } from "@quorate/core/internal";
 import type { MarketClient } from "../clients/market-client.ts";
 import { requireAccount, sendCall } from "../sending/send-call.ts";
 import type { WriteResult } from "../sending/types.ts";
+import { JOURNAL_OPTIONS, WRITE_OPTIONS } from "../sending/write-action.ts";
 import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
 import { getApprovalCalls } from "./paying/pay-and-send.ts";
@@ -23,6 +24,16 @@ export type DepositTokensReturnType = WriteResult;
 /** How often to poll for a mined approval. Behind a load balancer, the next RPC server may be a few blocks behind. */
 const MAX_POLLS = 10;
 
+const DEPOSIT_TOKENS_PARAMETERS: OptionNames<DepositTokensParameters> = {
+  ...WRITE_OPTIONS,
+  ...JOURNAL_OPTIONS,
+  token: true,
+  account: true,
+  amount: true,
+  onStep: true,
+  onApprovalSent: true,
+};
+
 /**
  * Deposits any ERC-20 token into a market account. It takes one transaction if the token supports ERC-2612 permits.
  * Otherwise it first approves the exact amount.
@@ -32,8 +43,10 @@ const MAX_POLLS = 10;
  */
 export async function depositTokens(
   client: MarketClient,
-  { onStep, onApprovalSent, ...payment }: DepositTokensParameters,
+  parameters: DepositTokensParameters,
 ): Promise<DepositTokensReturnType> {
+  checkOptions("depositTokens", parameters, DEPOSIT_TOKENS_PARAMETERS);
+  const { onStep, onApprovalSent, ...payment } = parameters;
   const { token, amount, account: _account, onSigned: _onSigned, onSent: _onSent, ...waiting } = payment;
   await requireTokens(client, { token, payer: requireAccount(client).address, amount });
 

@@ -1,12 +1,13 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { RetryableError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { describeAmount } from "../describe-amount.ts";
 import { toContractError } from "../errors/errors.ts";
 import { requireAccount, sendCall } from "../sending/send-call.ts";
 import type { WriteOptions, WriteResult } from "../sending/types.ts";
-import { createEncoder, type Encode } from "../sending/write-action.ts";
+import { createEncoder, type Encode, JOURNAL_OPTIONS, WRITE_OPTIONS } from "../sending/write-action.ts";
 
 /** Parameters of {@link deposit}. */
 export type DepositParameters = WriteOptions & {
@@ -21,10 +22,10 @@ export type DepositParameters = WriteOptions & {
 export type DepositReturnType = WriteResult;
 
 /** Encodes the call that {@link deposit} sends, without sending it. */
-export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = createEncoder(
-  jobMarketAbi,
-  "deposit",
-);
+export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = (parameters) => {
+  checkOptions("encodeDeposit", parameters, { token: true, account: true, amount: true, market: true });
+  return createEncoder(jobMarketAbi, "deposit")(parameters);
+};
 
 /**
  * Deposits tokens into a market account. Call `approveToken` first.
@@ -33,6 +34,13 @@ export const encodeDeposit: Encode<DepositParameters & { readonly account: Addre
  *   is signed.
  */
 export async function deposit(client: MarketClient, parameters: DepositParameters): Promise<DepositReturnType> {
+  checkOptions("deposit", parameters, {
+    ...WRITE_OPTIONS,
+    ...JOURNAL_OPTIONS,
+    token: true,
+    account: true,
+    amount: true,
+  });
   const { token, amount } = parameters;
   const payer = requireAccount(client).address;
   const account = parameters.account ?? payer;
@@ -59,7 +67,7 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
     );
   }
 
-  return sendCall(client, encodeDeposit({ ...parameters, account, market: client.market }), parameters);
+  return sendCall(client, encodeDeposit({ token, amount, account, market: client.market }), parameters);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { silentLogger, systemClock } from "@quorate/core/internal";
+import { checkOptions, type OptionNames, silentLogger, systemClock } from "@quorate/core/internal";
 import type { MarketClient } from "../clients/market-client.ts";
 import { resolveTransaction } from "../sending/resolve-pending.ts";
 import type { SendProgress } from "../sending/send-journal.ts";
@@ -17,6 +17,15 @@ export type FinishTransactionParameters = Omit<WriteOptions, "onSent"> & {
 /** Return type of {@link finishTransaction}. */
 export type FinishTransactionReturnType = WriteResult | undefined;
 
+const FINISH_TRANSACTION_PARAMETERS: OptionNames<FinishTransactionParameters> = {
+  signal: true,
+  timeoutMs: true,
+  confirmations: true,
+  onSigned: true,
+  transactions: true,
+  signedAt: true,
+};
+
 /**
  * Resumes a call whose process exited before the receipt arrived, so that you don't pay twice. While the transaction
  * can still be mined, it rebroadcasts it, and bumps the fee if gas prices have risen.
@@ -30,6 +39,7 @@ export async function finishTransaction(
   client: MarketClient,
   parameters: FinishTransactionParameters,
 ): Promise<FinishTransactionReturnType> {
+  checkOptions("finishTransaction", parameters, FINISH_TRANSACTION_PARAMETERS);
   const { transactions, signedAt, confirmations = 1, signal, timeoutMs, onSigned } = parameters;
   let progress: SendProgress = {
     transactions: transactions.map((each) => ({ ...each, purpose: "call", sentAt: signedAt })),

@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -25,6 +26,16 @@ export type FundAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> &
   readonly nothingIsPending?: boolean | undefined;
 };
 
+const FUND_ACCOUNT_PARAMETERS: OptionNames<FundAccountParameters> = {
+  signal: true,
+  timeoutMs: true,
+  account: true,
+  token: true,
+  amount: true,
+  gas: true,
+  nothingIsPending: "boolean",
+};
+
 /**
  * Tops up an account so that it can request and open jobs on its own, and the wallet doesn't have to confirm each job.
  * It takes one prompt if the wallet can batch calls (EIP-5792), and three otherwise. Safe to repeat: it waits for an
@@ -35,6 +46,7 @@ export type FundAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> &
  * @throws `TOKEN_BALANCE_TOO_LOW`, `ACCOUNT_BUSY`.
  */
 export async function fundAccount(client: MarketClient, parameters: FundAccountParameters): Promise<void> {
+  checkOptions("fundAccount", parameters, FUND_ACCOUNT_PARAMETERS);
   const { account, token, amount, gas } = parameters;
   const target = { token, amount, gas };
 

@@ -1,4 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
+import { checkOptions } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -22,6 +23,7 @@ export async function getAccount(
   client: MarketClient,
   parameters: GetAccountParameters,
 ): Promise<GetAccountReturnType> {
+  checkOptions("getAccount", parameters, { token: true, account: true });
   const [free, locked] = await read(
     client.public.readContract({
       address: client.market,

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/core/internal";
 import { erc20Abi } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -11,6 +12,7 @@ export type GetFundsReturnType = GetAccountReturnType & {
 
 /** Reads an account's token balances, both in the market and in its wallet. */
 export async function getFunds(client: MarketClient, parameters: GetAccountParameters): Promise<GetFundsReturnType> {
+  checkOptions("getFunds", parameters, { token: true, account: true });
   const { token, account } = parameters;
   const [inMarket, wallet] = await Promise.all([
     getAccount(client, parameters),

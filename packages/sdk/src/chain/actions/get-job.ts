@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, JobStatus, type Terms } from "@quorate/core/internal";
+import { checkOptions, FatalError, JobStatus, type Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -44,6 +44,7 @@ const phases = ["none", "open", "accepted", "inconclusive"] as const;
  * @throws `TERMS_MISMATCH` if the terms are another job's.
  */
 export async function getJob(client: MarketClient, parameters: GetJobParameters): Promise<GetJobReturnType> {
+  checkOptions("getJob", parameters, { jobId: true, terms: true });
   const { jobId, terms } = parameters;
   const contract = { address: client.market, abi: jobMarketAbi } as const;
   const state = await read(client.public.readContract({ ...contract, functionName: "jobState", args: [jobId] }));

@@ -1,4 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
+import { checkOptions } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -35,6 +36,7 @@ export async function getStanding(
   client: MarketClient,
   parameters: GetStandingParameters,
 ): Promise<GetStandingReturnType> {
+  checkOptions("getStanding", parameters, { provider: true });
   const contract = { address: client.market, abi: jobMarketAbi, args: [parameters.provider] } as const;
   const [standing, onProbation] = await read(
     Promise.all([

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/core/internal";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { quorumRead } from "../reading/quorum-read.ts";
@@ -23,7 +24,9 @@ export type GetTokenReturnType = {
  *
  * @throws `NODES_DISAGREE`.
  */
-export async function getToken(client: MarketClient, { token }: GetTokenParameters): Promise<GetTokenReturnType> {
+export async function getToken(client: MarketClient, parameters: GetTokenParameters): Promise<GetTokenReturnType> {
+  checkOptions("getToken", parameters, { token: true });
+  const { token } = parameters;
   const contract = { address: token, abi: erc20Abi } as const;
   const { value, sure } = await quorumRead(client, async (reader) => {
     const [symbol, decimals] = await Promise.all([

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf, type Request, type SignedOffer, termsOf } from "@quorate/core/internal";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link openJob}. */
 export type OpenJobParameters = WriteOptions & {
@@ -22,7 +22,11 @@ export const encodeOpenJob: Encode<OpenJobParameters> = createEncoder(jobMarketA
  *
  * @throws For `BadOffers`, `details.badOffers` lists each offer's place and fault.
  */
-export const openJob: Write<OpenJobParameters> = writeAction(encodeOpenJob, ({ request, spares, offers }) => ({
-  token: request.token,
-  amount: escrowOf(termsOf(request, spares, offers)),
-}));
+export const openJob: Write<OpenJobParameters> = checkedAction(
+  "openJob",
+  { request: true, spares: true, offers: true },
+  writeAction(encodeOpenJob, ({ request, spares, offers }) => ({
+    token: request.token,
+    amount: escrowOf(termsOf(request, spares, offers)),
+  })),
+);

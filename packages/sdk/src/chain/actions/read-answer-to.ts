@@ -1,5 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core/internal";
+import { checkOptions } from "@quorate/core/internal";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
 
@@ -23,10 +24,11 @@ export type ReadAnswerToReturnType = boolean;
  *
  * @param client A query market client.
  */
-export function readAnswerTo(
+export async function readAnswerTo(
   client: MarketClient,
   parameters: ReadAnswerToParameters,
 ): Promise<ReadAnswerToReturnType> {
+  checkOptions("readAnswerTo", parameters, { quote: true, nullifier: true, key: true });
   const { quote, nullifier, key } = parameters;
   return read(
     client.public.readContract({

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link retryCallback}. */
 export type RetryCallbackParameters = WriteOptions & {
@@ -13,4 +13,8 @@ export type RetryCallbackParameters = WriteOptions & {
 const encodeRetryCallback: Encode<RetryCallbackParameters> = createEncoder(jobMarketAbi, "retryCallback");
 
 /** Retries the failed callback of a settled job. Anyone can call it, and it moves no money. */
-export const retryCallback: Write<RetryCallbackParameters> = writeAction(encodeRetryCallback);
+export const retryCallback: Write<RetryCallbackParameters> = checkedAction(
+  "retryCallback",
+  { request: true },
+  writeAction(encodeRetryCallback),
+);

@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link revokeRoot}. */
 export type RevokeRootParameters = WriteOptions & {
@@ -17,4 +17,8 @@ const encodeRevokeRoot: Encode<RevokeRootParameters> = createEncoder(queryMarket
  * Revokes a root, so that new queries can't use it. Pending queries can still be answered. The sender must be the
  * dataset's provider or publisher.
  */
-export const revokeRoot: Write<RevokeRootParameters> = writeAction(encodeRevokeRoot);
+export const revokeRoot: Write<RevokeRootParameters> = checkedAction(
+  "revokeRoot",
+  { dataset: true, root: true },
+  writeAction(encodeRevokeRoot),
+);

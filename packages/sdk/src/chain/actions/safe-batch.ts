@@ -1,4 +1,5 @@
 import { jobMarketAbi, marketDirectoryAbi, queryMarketAbi } from "@quorate/abi";
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import {
   type Abi,
   type AbiFunction,
@@ -67,11 +68,21 @@ export type CreateSafeBatchParameters = {
   readonly createdAt?: number;
 };
 
+const CREATE_SAFE_BATCH_PARAMETERS: OptionNames<CreateSafeBatchParameters> = {
+  chainId: true,
+  safe: true,
+  name: true,
+  description: true,
+  calls: true,
+  createdAt: true,
+};
+
 /**
  * Creates a batch file for Safe's Transaction Builder, which executes all of the calls or none. Calls with simple
  * arguments are decoded, so that the Safe's owners can read what they sign.
  */
 export function createSafeBatch(parameters: CreateSafeBatchParameters): SafeBatch {
+  checkOptions("createSafeBatch", parameters, CREATE_SAFE_BATCH_PARAMETERS);
   const { chainId, safe, name, description, calls, createdAt = Date.now() } = parameters;
   const meta = { name, description, createdFromSafeAddress: getAddress(safe) };
   const transactions = calls.flatMap(toTransactions);

@@ -1,6 +1,8 @@
+import { checkOptions } from "@quorate/core/internal";
 import type { MarketClient } from "../clients/market-client.ts";
 import { sendCall as send } from "../sending/send-call.ts";
 import type { EncodedCall, WriteOptions, WriteResult } from "../sending/types.ts";
+import { WRITE_OPTIONS } from "../sending/write-action.ts";
 
 /** Parameters of {@link sendCall}. */
 export type SendCallParameters = EncodedCall & WriteOptions;
@@ -11,9 +13,8 @@ export type SendCallParameters = EncodedCall & WriteOptions;
  *
  * @throws The errors of any write action.
  */
-export function sendCall(
-  client: MarketClient,
-  { to, data, value, ...options }: SendCallParameters,
-): Promise<WriteResult> {
+export async function sendCall(client: MarketClient, parameters: SendCallParameters): Promise<WriteResult> {
+  checkOptions("sendCall", parameters, { ...WRITE_OPTIONS, to: true, data: true, value: true });
+  const { to, data, value, ...options } = parameters;
   return send(client, { to, data, value }, options);
 }

@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link setPublisher}. */
 export type SetPublisherParameters = WriteOptions & {
@@ -14,4 +14,8 @@ export type SetPublisherParameters = WriteOptions & {
 export const encodeSetPublisher: Encode<SetPublisherParameters> = createEncoder(queryMarketAbi, "setPublisher");
 
 /** Changes the key that may publish and revoke a dataset's roots. The sender must be the dataset's provider. */
-export const setPublisher: Write<SetPublisherParameters> = writeAction(encodeSetPublisher);
+export const setPublisher: Write<SetPublisherParameters> = checkedAction(
+  "setPublisher",
+  { dataset: true, publisher: true },
+  writeAction(encodeSetPublisher),
+);

@@ -2,7 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link settleJob}. */
 export type SettleJobParameters = WriteOptions & {
@@ -15,4 +15,8 @@ export type SettleJobParameters = WriteOptions & {
 export const encodeSettleJob: Encode<SettleJobParameters> = createEncoder(jobMarketAbi, "settle");
 
 /** Settles a job after its reveal window has ended. Anyone can call it, and the sender earns the settlement fee. */
-export const settleJob: Write<SettleJobParameters> = writeAction(encodeSettleJob);
+export const settleJob: Write<SettleJobParameters> = checkedAction(
+  "settleJob",
+  { jobId: true, terms: true },
+  writeAction(encodeSettleJob),
+);

@@ -1,4 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
+import { checkOptions } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -20,10 +21,11 @@ export type VerifyResultReturnType = boolean;
  *
  * Warning: this reveals the key and the result to the RPC endpoint. `fetchResult` compares them locally instead.
  */
-export function verifyResult(
+export async function verifyResult(
   client: MarketClient,
   parameters: VerifyResultParameters,
 ): Promise<VerifyResultReturnType> {
+  checkOptions("verifyResult", parameters, { jobId: true, resultKey: true, result: true });
   const { jobId, resultKey, result } = parameters;
   return read(
     client.public.readContract({

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { WriteOptions } from "../sending/types.ts";
-import { createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
+import { checkedAction, createEncoder, type Encode, type Write, writeAction } from "../sending/write-action.ts";
 
 /** Parameters of {@link withdraw}. */
 export type WithdrawParameters = WriteOptions & {
@@ -16,7 +16,11 @@ export type WithdrawParameters = WriteOptions & {
 export const encodeWithdraw: Encode<WithdrawParameters> = createEncoder(jobMarketAbi, "withdraw");
 
 /** Withdraws from the available balance in the market. */
-export const withdraw: Write<WithdrawParameters> = writeAction(encodeWithdraw, ({ token, amount }) => ({
-  token,
-  amount,
-}));
+export const withdraw: Write<WithdrawParameters> = checkedAction(
+  "withdraw",
+  { token: true, to: true, amount: true },
+  writeAction(encodeWithdraw, ({ token, amount }) => ({
+    token,
+    amount,
+  })),
+);

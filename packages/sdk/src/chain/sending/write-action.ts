@@ -1,3 +1,4 @@
+import { checkArguments, type OptionNames } from "@quorate/core/internal";
 import { type Abi, type AbiFunction, type AbiParameterToPrimitiveType, type Address, encodeFunctionData } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { type SendOptions, sendCall } from "./send-call.ts";
@@ -33,6 +34,35 @@ export function createEncoder<const Contract extends Abi, Name extends AbiFuncti
     const named: Readonly<Record<string, unknown>> = parameters;
     const args = item.inputs.map(({ name }) => named[name as string]);
     return { to: parameters.market, data: encodeFunctionData({ abi: [item], args }), value: 0n };
+  };
+}
+
+/** What every action that sends a transaction takes. */
+export const WRITE_OPTIONS: OptionNames<WriteOptions> = {
+  signal: true,
+  timeoutMs: true,
+  confirmations: true,
+  onSigned: true,
+  onSent: true,
+};
+
+/** What a journal adds to them, for a deposit that survives a restart. */
+export const JOURNAL_OPTIONS: OptionNames<Omit<SendOptions, keyof WriteOptions>> = {
+  onNonce: true,
+  spends: true,
+  lock: true,
+  launchBatch: true,
+};
+
+/** Makes an action refuse unknown parameters, as every public one does. */
+export function checkedAction<Parameters extends WriteOptions>(
+  name: string,
+  names: NoInfer<OptionNames<Omit<Parameters, keyof WriteOptions>>>,
+  action: Write<Parameters>,
+): Write<Parameters> {
+  return async (client, parameters) => {
+    checkArguments(name, { options: [parameters, { ...WRITE_OPTIONS, ...names }] });
+    return await action(client, parameters);
   };
 }
 

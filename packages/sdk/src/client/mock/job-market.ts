@@ -1,5 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import {
+  checkOptions,
   derivePackageKeys,
   JobStatus,
   jobIdOf,
@@ -187,7 +188,14 @@ export function mockJobMarket(): MockJobMarket {
     providers: PROVIDERS,
     client: createPublicClient({ transport: endpoint.transport }) as PublicClient,
     listen: endpoint.listen,
-    certificate(result, { kind = "good", prepared, shows = "everything", title } = {}) {
+    certificate(result, options = {}) {
+      checkOptions("certificate", options, {
+        kind: { forged: true, good: true, undone: true },
+        prepared: true,
+        shows: { result: true, program: true, everything: true },
+        title: true,
+      });
+      const { kind = "good", prepared, shows = "everything", title } = options;
       const bytes = typeof result === "string" ? utf8(result) : result;
       const request = buildRequest({
         wishes: { token: MARKET, priceCeiling: 1_000_000n, spares: 0 },

@@ -1,6 +1,6 @@
 import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core/internal";
-import { pickOptions } from "../../common/check-arguments.ts";
 import { toPackage } from "../../common/encode-files.ts";
+import { pickOptions } from "../../common/pick-options.ts";
 import { withPlainJson } from "../../common/with-plain-json.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../programs/tasks/trial.ts";
 import type { JobClient } from "../client.ts";

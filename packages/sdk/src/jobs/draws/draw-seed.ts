@@ -1,10 +1,10 @@
 import { isLocalChain } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
+import { checkArguments, type OptionNames } from "@quorate/core/internal";
 import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs/internal";
 import { sha256, stringToHex } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { parseDrawName } from "../../chain/draws/draw-name.ts";
-import { checkArguments, type OptionNames } from "../../common/check-arguments.ts";
 import { awaitBlock, awaitRound } from "./await-seed.ts";
 import { commitDraw } from "./commit-draw.ts";
 import type { DrawOptions } from "./draw-options.ts";
@@ -38,8 +38,8 @@ const PARAMETERS: OptionNames<DrawSeedParameters> = {
   draw: true,
   name: true,
   label: true,
-  nothingIsPending: true,
-  seedFrom: true,
+  nothingIsPending: "boolean",
+  seedFrom: { block: true, beacon: true },
   beaconRelays: true,
   confirmations: true,
   timeoutMs: true,
@@ -58,7 +58,7 @@ const PARAMETERS: OptionNames<DrawSeedParameters> = {
  * ```
  */
 export async function drawSeed(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {
-  checkArguments("drawSeed", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+  checkArguments("drawSeed", { parameters: [parameters, PARAMETERS] });
 
   const { draw, name, label = "", seedFrom, onProgress } = parameters;
   const id = getDrawId(parameters);

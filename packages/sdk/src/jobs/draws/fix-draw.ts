@@ -1,4 +1,4 @@
-import { FatalError, silentLogger, systemClock } from "@quorate/core/internal";
+import { checkArguments, FatalError, type OptionNames, silentLogger, systemClock } from "@quorate/core/internal";
 import { drawNote, type FixedDraw } from "@quorate/programs/internal";
 import { type Address, type Hex, sha256, stringToHex } from "viem";
 import * as z from "zod";
@@ -13,7 +13,6 @@ import { resolvePending } from "../../chain/sending/resolve-pending.ts";
 import { NOTE_ADDRESS, requireAccount } from "../../chain/sending/send-call.ts";
 import type { SendProgress } from "../../chain/sending/send-journal.ts";
 import { untilMined } from "../../chain/sending/until-mined.ts";
-import { checkArguments, type OptionNames } from "../../common/check-arguments.ts";
 
 /** Parameters of {@link fixDraw}. */
 export type FixDrawParameters = {
@@ -78,7 +77,7 @@ const PARAMETERS: OptionNames<FixDrawParameters> = {
   name: true,
   signal: true,
   timeoutMs: true,
-  nothingIsPending: true,
+  nothingIsPending: "boolean",
 };
 
 /**
@@ -93,7 +92,7 @@ const PARAMETERS: OptionNames<FixDrawParameters> = {
  *   settings. `TRANSACTION_UNKNOWN` if the transaction may still be mined.
  */
 export async function fixDraw(client: MarketClient, parameters: FixDrawParameters): Promise<FixDrawReturnType> {
-  checkArguments("fixDraw", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+  checkArguments("fixDraw", { parameters: [parameters, PARAMETERS] });
   const { draw, name = "", signal, timeoutMs, nothingIsPending } = parameters;
 
   const { address } = requireAccount(client);

@@ -1,4 +1,5 @@
 import { FatalError, RetryableError } from "@quorate/core";
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import {
   askEndpoints,
@@ -51,6 +52,15 @@ export function findChainTable(fetched: FetchedOrigin): ChainTable | undefined {
   return chainTables.get(fetched);
 }
 
+const FETCH_ORIGINS_OPTIONS: OptionNames<FetchOriginsOptions> = {
+  rpc: true,
+  client: true,
+  signal: true,
+  certify: true,
+  blocks: true,
+  onWarning: true,
+};
+
 /**
  * Fetches data files from their recipes. If two RPC endpoints answer, they must agree. Recipes without a block share
  * their chain's latest final one. Pass the files to `loadProgram` as `origins`.
@@ -62,6 +72,7 @@ export async function fetchOrigins(
   recipes: readonly OriginRecipe[],
   options: FetchOriginsOptions,
 ): Promise<readonly FetchedOrigin[]> {
+  checkOptions("fetchOrigins", options, FETCH_ORIGINS_OPTIONS);
   const blocks = { ...options.blocks };
   const fetched: FetchedOrigin[] = [];
 

@@ -42,12 +42,13 @@ export type JobEstimate = CostEstimate & {
  */
 export async function estimateJob(
   client: Pick<JobClient, "relays" | "trustPolicy" | "clock"> & Partial<Pick<JobClient, "client">>,
-  { package: { manifest, files }, ...parameters }: EstimateParameters,
+  parameters: EstimateParameters,
   call: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<JobEstimate> {
   // It takes the arguments of the run or batch that it estimates.
   const names = { ...RUN_PARAMETERS, ...BATCH_PARAMETERS, jobs: true };
   checkJobArguments("estimateJob", [parameters, names], [call, RUN_OPTIONS]);
+  const { manifest, files } = parameters.package;
   const { signal } = call;
 
   const hasPrice = parameters.options.priceCeiling !== undefined;

@@ -1,7 +1,15 @@
-import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core/internal";
+import {
+  checkArguments,
+  FatalError,
+  isQuorateError,
+  type OptionNames,
+  type QuorateError,
+  RetryableError,
+  systemClock,
+} from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import { getMarketDomain } from "../../chain/clients/market-client.ts";
-import { checkArguments, type OptionNames, pickOptions } from "../../common/check-arguments.ts";
+import { pickOptions } from "../../common/pick-options.ts";
 import { type CheckedCertificate, checkCertificate } from "../../verify/check-certificate.ts";
 import type { Certificate, CertificateShows } from "../../verify/parse/certificate.ts";
 import type { JobClient } from "../client.ts";
@@ -79,11 +87,11 @@ const MAX_LAG_S = 600;
 
 const PARAMETERS: OptionNames<SeriesParameters> = {
   id: true,
-  every: true,
+  every: { month: true, week: true, day: true },
   from: true,
   budget: true,
-  shows: true,
-  evidence: true,
+  shows: { result: true, program: true, everything: true },
+  evidence: "boolean",
   getJob: true,
 };
 

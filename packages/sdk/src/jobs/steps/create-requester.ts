@@ -1,15 +1,29 @@
 import { addresses } from "@quorate/abi";
 import { type BlockSource, chainOf, getPollIntervalMs, viemBlockSource } from "@quorate/chain/internal";
-import { type Clock, type Logger, type Package, silentLogger, systemClock } from "@quorate/core/internal";
+import {
+  type Clock,
+  checkOptions,
+  type Logger,
+  type OptionNames,
+  type Package,
+  silentLogger,
+  systemClock,
+} from "@quorate/core/internal";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
 import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
 import { requireAccount } from "../../chain/sending/send-call.ts";
+import { pickOptions } from "../../common/pick-options.ts";
 import type { TrustedHistory } from "../../market/trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../../market/trust/plan-replication.ts";
 import type { TrustPolicy } from "../../market/trust/policy.ts";
 import type { Selection } from "../../market/trust/select-offers.ts";
-import { makePackage, type PackageMaker, type PreparedPackage } from "../../programs/make-package.ts";
+import {
+  MAKE_PACKAGE_PARAMETERS,
+  makePackage,
+  type PackageMaker,
+  type PreparedPackage,
+} from "../../programs/make-package.ts";
 import type { Certificate } from "../../verify/parse/certificate.ts";
 import type { KeeperFallback, RequesterContext, RequesterContract } from "./context.ts";
 import type { CollectOffersOptions } from "./offers/collect-offers.ts";
@@ -17,6 +31,7 @@ import type { DiagnoseOffersOptions, OfferDiagnosis } from "./offers/diagnose-of
 import type { ReceivedOffer } from "./offers/examine-offer.ts";
 import type { SelectOffersOptions } from "./offers/select-panel.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
+import { JOB_OPTIONS } from "./request/job-options.ts";
 import type { PublishVia } from "./request/publish.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request/request-job.ts";
 import type { CertifyOptions } from "./results/certify-job.ts";
@@ -172,14 +187,42 @@ export function createRequesterContext(
     confirmations: options.confirmations ?? 1,
     pollIntervalMs,
     selfHelp: options.selfHelp ?? "late",
-    makePackage: options.makePackage ?? makePackage,
+    // A front end's package has members of its own.
+    makePackage: (given) => (options.makePackage ?? makePackage)(pickOptions(given, MAKE_PACKAGE_PARAMETERS)),
     openResult: options.openResult ?? openResult,
     secrets: [...(options.secret === undefined ? [] : [options.secret]), ...(options.earlierSecrets ?? [])],
   };
 }
 
+const REQUESTER_OPTIONS: OptionNames<RequesterOptions & Pick<RequesterContext, "runStore">> = {
+  runStore: true,
+  client: true,
+  contract: true,
+  relays: true,
+  keyStore: true,
+  trustPolicy: true,
+  history: true,
+  trackRecords: true,
+  roster: true,
+  clock: true,
+  logger: true,
+  signer: true,
+  via: { chain: true, relays: true, both: true },
+  leastRelays: true,
+  sources: true,
+  fromBlock: true,
+  confirmations: true,
+  pollIntervalMs: true,
+  selfHelp: { off: true, late: true, always: true },
+  secret: true,
+  earlierSecrets: true,
+  makePackage: true,
+  openResult: true,
+};
+
 /** Creates a requester. It's stateless: everything is either in the key store or on chain. */
 export function createRequester(options: RequesterOptions): Requester {
+  checkOptions("createRequester", options, REQUESTER_OPTIONS);
   return bindRequester(createRequesterContext(options), options);
 }
 
@@ -187,43 +230,98 @@ export function createRequester(options: RequesterOptions): Requester {
 export function bindRequester(context: RequesterContext, options: Pick<RequesterOptions, "secret">): Requester {
   const { client } = context;
   return {
-    requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
-    continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),
+    requestJob: async (parameters, call = {}) => {
+      checkOptions("requestJob", parameters, {
+        prepared: true,
+        wishes: true,
+        via: { chain: true, relays: true, both: true },
+        label: true,
+        nonce: true,
+        public: "boolean",
+      });
+      checkOptions("requestJob", parameters.wishes, JOB_OPTIONS);
+      checkOptions("requestJob", call, { signal: true });
+      return requestJob(context, parameters, { ...call, secret: options.secret });
+    },
+    continueRequest: async (jobId, parameters, call = {}) => {
+      checkOptions("continueRequest", parameters, { prepared: true, via: { chain: true, relays: true, both: true } });
+      checkOptions("continueRequest", call, { signal: true });
+      return continueRequest(context, jobId, parameters, call.signal);
+    },
     // Loaded on first use, because most requests get their offers.
     async diagnoseOffers(jobId, received, call) {
+      checkOptions("diagnoseOffers", call, { signal: true, format: true, describe: true });
       const { diagnoseOffers } = await import("./offers/diagnose-offers.ts");
       return diagnoseOffers(context, jobId, received, call);
     },
     // The steps that select and pay are loaded on first use, because most pages only read.
     async *collectOffers(jobId, call) {
+      checkOptions("collectOffers", call, { signal: true, timeoutMs: true });
       const { collectOffers } = await import("./offers/collect-offers.ts");
       yield* collectOffers(context, jobId, call);
     },
     async selectOffers(jobId, received, call) {
+      checkOptions("selectOffers", call, { rank: true, recheck: "boolean" });
       const { selectPanel } = await import("./offers/select-panel.ts");
       return selectPanel(context, jobId, received, call);
     },
     async openJob(jobId, selection, call) {
+      checkOptions("openJob", call, {
+        signal: true,
+        funding: { auto: true, permit: true, deposit: true, none: true },
+        timeoutMs: true,
+        nothingIsPending: "boolean",
+        onlyLook: "boolean",
+        raiseFee: "boolean",
+      });
       const { openSelectedJob } = await import("./payment/open-selected-job.ts");
       return openSelectedJob(context, jobId, selection, call);
     },
     // So are those that come after the payment.
     async *watchJob(jobId, call) {
+      checkOptions("watchJob", call, {
+        signal: true,
+        requestedIn: true,
+        selfHelp: { off: true, late: true, always: true },
+        throwOnLostPayment: "boolean",
+      });
       const { watchJob } = await import("./tracking/watch-job.ts");
       yield* watchJob(context, jobId, call);
     },
     async fetchResult(jobId, call) {
+      checkOptions("fetchResult", call, {
+        signal: true,
+        timeoutMs: true,
+        onWait: true,
+        redelivery: "boolean",
+        known: true,
+      });
       const { fetchResult } = await import("./results/fetch-result.ts");
       return fetchResult(context, jobId, call);
     },
-    fetchPackage: (jobId, call) => fetchPackage(context, jobId, call),
+    fetchPackage: async (jobId, call) => {
+      checkOptions("fetchPackage", call, { signal: true });
+      return fetchPackage(context, jobId, call);
+    },
     async certify(jobId, call) {
+      checkOptions("certify", call, {
+        shows: { result: true, program: true, everything: true },
+        title: true,
+        evidence: "boolean",
+        signal: true,
+      });
       const { certifyJob } = await import("./results/certify-job.ts");
       return certifyJob(context, jobId, call);
     },
-    resume: (jobId, call) => resumeJob(context, jobId, call?.signal),
+    resume: async (jobId, call) => {
+      checkOptions("resume", call, { signal: true });
+      return resumeJob(context, jobId, call?.signal);
+    },
     listJobs: () => context.keyStore.list(),
-    findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
+    findJobs: async (call = {}) => {
+      checkOptions("findJobs", call, { signal: true });
+      return recoverJobs(context, requireAccount(client).address, call.signal);
+    },
     plan: () => planReplication(context.history, context.policy),
   };
 }

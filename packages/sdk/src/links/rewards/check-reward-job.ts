@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core/internal";
+import { checkOptions, FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core/internal";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { read } from "../../chain/reading/read.ts";
@@ -24,6 +24,7 @@ export type CheckRewardJobParameters = {
  *   throws.
  */
 export async function checkRewardJob(client: MarketClient, parameters: CheckRewardJobParameters): Promise<void> {
+  checkOptions("checkRewardJob", parameters, { distributor: true, request: true, selection: true });
   const { distributor, request, selection } = parameters;
   await readDistributorToken(client, distributor);
 

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/core/internal";
 import { type Address, decodeErrorResult, type Hex } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { getRevertData, toContractError } from "../../chain/errors/errors.ts";
@@ -48,6 +49,7 @@ export async function previewRewardClaim(
   client: MarketClient,
   parameters: PreviewRewardClaimParameters,
 ): Promise<RewardClaimPreview> {
+  checkOptions("previewRewardClaim", parameters, { distributor: true, reward: true });
   const { distributor, reward } = parameters;
   const token = await readDistributorToken(client, distributor);
 

@@ -1,4 +1,12 @@
-import { nameKey, type PanelRule, type PlaceRole, type Request, Role, type SignedOffer } from "@quorate/core/internal";
+import {
+  checkOptions,
+  nameKey,
+  type PanelRule,
+  type PlaceRole,
+  type Request,
+  Role,
+  type SignedOffer,
+} from "@quorate/core/internal";
 import { type Address, concat, type Hex, keccak256 } from "viem";
 import type { OfferFacts, OfferJudgement } from "./judge-offer.ts";
 import type { TrustPolicy } from "./policy.ts";
@@ -68,6 +76,14 @@ export function selectOffers(params: {
   /** Keeps the last shadow place for a newcomer without a track record. Default false. */
   readonly welcomeNewcomers?: boolean | undefined;
 }): Selection {
+  checkOptions("selectOffers", params, {
+    jobId: true,
+    request: true,
+    policy: true,
+    offers: true,
+    rank: true,
+    welcomeNewcomers: "boolean",
+  });
   const { request, jobId, rank = () => 0 } = params;
   const refused: UnchosenOffer[] = [];
   const ranked = params.offers

@@ -1,4 +1,4 @@
-import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core/internal";
+import { canonicalJson, checkOptions, FatalError, type Package, utf8 } from "@quorate/core/internal";
 import { type Address, type Hex, sha256 } from "viem";
 import { parseDrawName } from "../../chain/draws/draw-name.ts";
 import { identifyProgram } from "../identify/identify-program.ts";
@@ -34,6 +34,7 @@ export type HashedRules = {
  * @throws FatalError `USAGE_PROGRAM` if no checker could tell which program the package runs; `DRAW_NAME_INVALID`.
  */
 export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw | undefined } = {}): HashedRules {
+  checkOptions("hashRules", options, { draw: true });
   const program = identifyProgram(pkg);
   if (program.kind === "hidden" || program.kind === "unidentified") {
     const cause = program.kind === "hidden" ? "missing file" : program.reason;

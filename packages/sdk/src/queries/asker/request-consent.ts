@@ -1,4 +1,13 @@
-import { FatalError, fromLinkPart, readAmount, readJson, systemClock, unixSeconds } from "@quorate/core/internal";
+import {
+  checkArguments,
+  FatalError,
+  fromLinkPart,
+  type OptionNames,
+  readAmount,
+  readJson,
+  systemClock,
+  unixSeconds,
+} from "@quorate/core/internal";
 import {
   buildStatement,
   consentRequestToJson,
@@ -12,12 +21,12 @@ import type { Address } from "viem";
 import { getToken } from "../../chain/actions/get-token.ts";
 import { getMarketDomain, type MarketClient } from "../../chain/clients/market-client.ts";
 import { describeAmount } from "../../chain/describe-amount.ts";
-import { checkArguments, type OptionNames } from "../../common/check-arguments.ts";
 import { getAsker, getQueryMarket } from "../client.ts";
 import { fetchDataset, findOffer } from "../fetch-dataset.ts";
 import { parseSubjectCard } from "../subject/handover.ts";
 import type { QueryClient } from "../types.ts";
 import type { DraftParameters, PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
+import { RUN_QUERY_OPTIONS } from "./run-query.ts";
 
 /** The longest `askerName` and `label` of a query, in characters. */
 export const MAX_QUERY_LABEL = 200;
@@ -73,18 +82,13 @@ export async function requestConsent(
   parameters: RequestConsentParameters,
   options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<RequestedConsent> {
-  // The last argument may be shared with `runQuery`, where its `confirm` works.
-  const unsupported = "confirm" in options ? ["asOf"] : ["asOf", "confirm"];
-  checkArguments(
-    "requestConsent",
-    {
-      parameters: [parameters, PARAMETERS],
-      // `buildStatement` checks its other members.
-      statement: [{ asOf: parameters.statement?.asOf }, { asOf: true }],
-      "last argument": [options, { signal: true }],
-    },
-    unsupported,
-  );
+  checkArguments("requestConsent", {
+    parameters: [parameters, PARAMETERS],
+    // `buildStatement` checks its other members.
+    statement: [{ asOf: parameters.statement?.asOf }, { asOf: true }],
+    // It may be shared with `runQuery`, where its `confirm` works.
+    "last argument": [options, RUN_QUERY_OPTIONS],
+  });
   const { signal } = options;
 
   const { papers, person } = parameters;

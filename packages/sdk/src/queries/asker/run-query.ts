@@ -1,8 +1,15 @@
-import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core/internal";
+import {
+  checkArguments,
+  FatalError,
+  isQuorateError,
+  type OptionNames,
+  pause,
+  type Quote,
+} from "@quorate/core/internal";
 import { type Circuit, verificationKeyFor } from "@quorate/proofs/internal";
 import type { DomainOffer } from "@quorate/wire/internal";
 import type { Hex } from "viem";
-import { checkArguments, type OptionNames, pickOptions } from "../../common/check-arguments.ts";
+import { pickOptions } from "../../common/pick-options.ts";
 import { getAsker, getTrustedProofs } from "../client.ts";
 import { parseConsentFile } from "../subject/handover.ts";
 import type { QueryClient } from "../types.ts";
@@ -63,16 +70,17 @@ export type QueryOutput = QueryView & OpenedAnswer;
 
 const PARAMETERS: OptionNames<RunQueryParameters> = { queryId: true, consent: true };
 
-const OPTIONS: OptionNames<RunQueryOptions> = {
+/** The last argument of `runQuery`. */
+export const RUN_QUERY_OPTIONS: OptionNames<RunQueryOptions> = {
   signal: true,
   timeoutMs: true,
-  nothingIsPending: true,
-  raiseFee: true,
-  funding: true,
-  withoutProof: true,
+  nothingIsPending: "boolean",
+  raiseFee: "boolean",
+  funding: { auto: true, permit: true, deposit: true, none: true },
+  withoutProof: "boolean",
   onEvent: true,
   confirm: true,
-  withoutKey: true,
+  withoutKey: "boolean",
 };
 
 /**
@@ -89,7 +97,7 @@ export async function runQuery(
   options: RunQueryOptions = {},
 ): Promise<QueryOutput> {
   const { queryId } = await startQuery(client, parameters, options);
-  return await finishQuery(client, queryId, pickOptions(options, OPTIONS));
+  return await finishQuery(client, queryId, pickOptions(options, RUN_QUERY_OPTIONS));
 }
 
 /**
@@ -102,7 +110,7 @@ async function getQueryQuote(
   options: RunQueryOptions = {},
 ): Promise<QueryProposal> {
   // Every payment starts here. The date was fixed by `requestConsent`.
-  checkArguments("A query", { parameters: [parameters, PARAMETERS], "last argument": [options, OPTIONS] }, ["asOf"]);
+  checkArguments("A query", { parameters: [parameters, PARAMETERS], "last argument": [options, RUN_QUERY_OPTIONS] });
   const { queryId, consent } = parameters;
 
   const asker = getAsker(client);
@@ -151,7 +159,7 @@ export async function finishQuery(
   queryId: Hex,
   options: RunQueryOptions = {},
 ): Promise<QueryOutput> {
-  checkArguments("A query", { "last argument": [options, OPTIONS] });
+  checkArguments("A query", { "last argument": [options, RUN_QUERY_OPTIONS] });
 
   const { signal, onEvent } = options;
   const asker = getAsker(client);

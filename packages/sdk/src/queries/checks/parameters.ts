@@ -4,7 +4,7 @@ import { checkReturnAddress } from "@quorate/receipt-check/internal/links";
 import { personOf } from "@quorate/receipt-check/internal/questions";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
-import { checkOptions } from "../../common/check-options.ts";
+import { checkSchema, type Shape } from "../../common/check-schema.ts";
 import { TEST_PERSON_NAMES } from "./test-people.ts";
 import type { FinishCheckOptions, StartCheckParameters } from "./types.ts";
 
@@ -23,9 +23,11 @@ const startSchema = z.strictObject({
   dataset: hashSetting.optional(),
   token: addressSetting.optional(),
   answerAs: z.enum(TEST_PERSON_NAMES).optional(),
-});
+} satisfies Shape<StartCheckParameters>);
 const callSchema = z.strictObject({ signal: z.instanceof(AbortSignal).optional() });
-const finishSchema = callSchema.extend({ wait: z.boolean().optional() });
+const finishSchema = callSchema.extend({ wait: z.boolean().optional() } satisfies Shape<
+  Omit<FinishCheckOptions, "signal">
+>);
 
 /**
  * Validates the arguments of `startCheck`.
@@ -33,8 +35,8 @@ const finishSchema = callSchema.extend({ wait: z.boolean().optional() });
  * @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID`
  */
 export function validateStart(parameters: StartCheckParameters, options: object): void {
-  checkOptions("startCheck", startSchema, parameters, { second: callSchema });
-  checkOptions("startCheck", callSchema, options, { first: startSchema });
+  checkSchema("startCheck", startSchema, parameters, { second: callSchema });
+  checkSchema("startCheck", callSchema, options, { first: startSchema });
 
   const { identityDocument, returnUrl, askerName } = parameters;
   personOf(identityDocument);
@@ -47,7 +49,7 @@ export function validateStart(parameters: StartCheckParameters, options: object)
  * @throws FatalError `INVALID_OPTIONS`
  */
 export function validateFinish(options: FinishCheckOptions): void {
-  checkOptions("finishCheck", finishSchema, options);
+  checkSchema("finishCheck", finishSchema, options);
 }
 
 /**
@@ -56,7 +58,7 @@ export function validateFinish(options: FinishCheckOptions): void {
  * @throws FatalError `INVALID_OPTIONS`
  */
 export function validateEnd(call: string, id: string, options: object): void {
-  checkOptions(call, callSchema.extend({ id: z.string() }), { ...options, id });
+  checkSchema(call, callSchema.extend({ id: z.string() }), { ...options, id });
 }
 
 /**
@@ -65,7 +67,7 @@ export function validateEnd(call: string, id: string, options: object): void {
  * @throws FatalError `INVALID_OPTIONS`
  */
 export function validateFinishAll(options: object): void {
-  checkOptions(
+  checkSchema(
     "finishChecks",
     finishSchema.extend({ onResult: z.function(), onError: z.function().optional() }),
     options,

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/core/internal";
 import { sealedFiles } from "../../store/sealed-files.ts";
 import { type FileQueryStoreOptions, toKeyOption } from "./file-query-store.ts";
 import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./subject-store.ts";
@@ -9,6 +10,7 @@ import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./sub
  *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileSubjectStore(options: FileQueryStoreOptions): SubjectStore {
+  checkOptions("fileSubjectStore", options, { directory: true, passphrase: true, key: true });
   const files = sealedFiles({ ...options, key: toKeyOption(options), what: "subject" });
   return {
     put: (state) => files.put(state.stateId, encodeSubjectState(state)),

@@ -1,4 +1,12 @@
-import { type Clock, canonicalJson, FatalError, Mutex, systemClock } from "@quorate/core/internal";
+import {
+  type Clock,
+  canonicalJson,
+  checkOptions,
+  FatalError,
+  Mutex,
+  type OptionNames,
+  systemClock,
+} from "@quorate/core/internal";
 import {
   type ConsentRequest,
   type ConsentReview,
@@ -40,8 +48,22 @@ export type SubjectOptions = {
   readonly fetch?: typeof fetch;
 };
 
+const SUBJECT_OPTIONS: OptionNames<SubjectOptions> = {
+  client: true,
+  secret: true,
+  provider: true,
+  providerUrl: true,
+  dataset: true,
+  store: true,
+  verifiers: true,
+  clock: true,
+  signal: true,
+  fetch: true,
+};
+
 /** Creates a subject's client. It only signs values that it has computed itself. */
 export function createSubject(options: SubjectOptions): SubjectClient {
+  checkOptions("createSubject", options, SUBJECT_OPTIONS);
   return combineKeyedSubjects(options.secret, (secret, others) => createKeyedSubject({ ...options, secret }, others));
 }
 
@@ -76,7 +98,10 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
     publicKey,
     state: () => store.get(stateId),
     keep: () => changeState((state) => state),
-    enrol: (parameters) => enroll(context, parameters),
+    enrol: async (parameters) => {
+      checkOptions("enrol", parameters, { code: true, papers: true });
+      return enroll(context, parameters);
+    },
     records: () => listRecords(context),
     accept: (leaf) => acceptChange(context, leaf),
 
@@ -94,7 +119,9 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
       return review;
     },
 
-    async consent(request, review, { notAfter } = {}) {
+    async consent(request, review, options = {}) {
+      checkOptions("consent", options, { notAfter: true });
+      const { notAfter } = options;
       const known = reviewed.get(review);
       // Compare the whole request, because the one-time key that the consent is encrypted to isn't part of the query.
       if (known === undefined || known.request !== toText(request)) {

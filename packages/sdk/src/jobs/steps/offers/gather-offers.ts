@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@quorate/core/internal";
 import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "../../../market/trust/policy.ts";
@@ -57,6 +58,20 @@ const LINGER_MS = 2_000;
 /** A provider that hasn't answered this long after the others probably won't. */
 const STRAGGLER_MS = 15_000;
 
+/** What `gatherOffers` takes. */
+export const GATHER_OFFERS_OPTIONS: OptionNames<GatherOffersOptions> = {
+  exclude: true,
+  avoid: true,
+  refused: true,
+  preferred: true,
+  signal: true,
+  timeoutMs: true,
+  minOffers: true,
+  minSeats: true,
+  waitForUntrusted: "boolean",
+  onOffer: true,
+};
+
 /**
  * Collects offers until the panel is full and no more come, every provider on the trust list has answered, or time is
  * up. With `relays`, it doesn't wait for a spare or shadow once every online provider within the price has offered.
@@ -76,6 +91,7 @@ export async function gatherOffers(
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {
+  checkOptions("gatherOffers", options, GATHER_OFFERS_OPTIONS);
   const { signal, timeoutMs = 120_000, minOffers, minSeats = Number.POSITIVE_INFINITY, exclude = [] } = options;
   const unwanted = [...exclude, ...trustPolicy.deny.map(({ provider }) => provider)];
   const awaited = trustPolicy.allow

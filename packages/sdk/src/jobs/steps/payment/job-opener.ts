@@ -16,6 +16,7 @@
 // 3. The payment queue's mutex (`payment-queue.ts`), so that a client sends one payment at a time.
 // 4. The front end's sending lock, if it has one, such as the command line's lock on its state folder.
 // 5. The account's nonce lock (`chain/sending/nonce-lock.ts`), so that no nonce or balance is used twice.
+
 import { getChainTimeouts } from "@quorate/chain/internal";
 import {
   type Address,
@@ -27,10 +28,11 @@ import {
   untilAborted,
 } from "@quorate/core/internal";
 import { mayTakeEffect } from "../../../chain/sending/resolve-pending.ts";
+import { pickOptions } from "../../../common/pick-options.ts";
 import type { Selection } from "../../../market/trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";
 import { getOfferSteps, type PanelRules, requirePanel, selectLeastBusy } from "../offers/choose-panel.ts";
-import { type GatheredOffers, gatherOffers, hasAddress } from "../offers/gather-offers.ts";
+import { GATHER_OFFERS_OPTIONS, type GatheredOffers, gatherOffers, hasAddress } from "../offers/gather-offers.ts";
 import { type CanceledRequest, cancelRequest } from "../request/cancel-request.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { assertNotCanceled } from "../storage/update-record.ts";
@@ -294,7 +296,7 @@ export class JobOpener {
     for (;;) {
       const releasedBefore = this.#releasedCount;
       const startedAt = performance.now();
-      const offers = await gatherOffers(steps, jobId, { ...rules, timeoutMs });
+      const offers = await gatherOffers(steps, jobId, { ...pickOptions(rules, GATHER_OFFERS_OPTIONS), timeoutMs });
       if (offers.selection.complete) {
         this.#lastServedTicket = Math.max(this.#lastServedTicket, ticket);
         return offers;

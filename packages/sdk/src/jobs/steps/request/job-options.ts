@@ -1,3 +1,4 @@
+import type { OptionNames } from "@quorate/core/internal";
 import {
   type Address,
   DEFAULT_STANDBY_BPS,
@@ -57,6 +58,28 @@ export type JobOptions = {
   readonly callbackGas?: number;
   /** Seconds until the request expires if it isn't opened. Default 3600. */
   readonly offerWindow?: number;
+};
+
+/** The members of {@link JobOptions}. */
+export const JOB_OPTIONS: OptionNames<JobOptions> = {
+  token: true,
+  priceCeiling: true,
+  bond: true,
+  carrierFee: true,
+  seats: true,
+  quorum: true,
+  spares: true,
+  shadows: true,
+  calloutBps: true,
+  standbyBps: true,
+  commitWindow: true,
+  revealWindow: true,
+  acceptProbation: "boolean",
+  welcomeNewcomers: "boolean",
+  setVotes: "boolean",
+  callback: true,
+  callbackGas: true,
+  offerWindow: true,
 };
 
 /** {@link JobOptions} with every default filled in. */

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { checkOptions } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { sealedFiles } from "../../../store/sealed-files.ts";
@@ -80,6 +81,7 @@ const openSchema = z.object({
  *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
  */
 export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
+  checkOptions("fileKeyStore", options, { directory: true, passphrase: true, key: true });
   const { key, ...others } = options;
   const files = sealedFiles({
     ...others,

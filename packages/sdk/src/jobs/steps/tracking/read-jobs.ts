@@ -1,5 +1,13 @@
 import { type BlockSource, createFollower, memoryStore } from "@quorate/chain/internal";
-import { type Clock, foldJobEvent, type JobFacts, type Logger, type MarketDomain } from "@quorate/core/internal";
+import {
+  type Clock,
+  checkOptions,
+  foldJobEvent,
+  type JobFacts,
+  type Logger,
+  type MarketDomain,
+  type OptionNames,
+} from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { getJobEvents } from "./job-feed.ts";
 
@@ -14,6 +22,15 @@ export type ReadJobsParameters = {
   readonly signal?: AbortSignal;
 };
 
+const READ_JOBS_PARAMETERS: OptionNames<ReadJobsParameters> = {
+  domain: true,
+  sources: true,
+  fromBlock: true,
+  clock: true,
+  logger: true,
+  signal: true,
+};
+
 /**
  * Reads all of a market's jobs up to the latest block, as input for `buildHistory`.
  *
@@ -21,6 +38,7 @@ export type ReadJobsParameters = {
  * @throws The follower's errors: `CHAIN_MISMATCH`, `SOURCE_UNAVAILABLE`.
  */
 export async function readJobs(parameters: ReadJobsParameters): Promise<readonly JobFacts[]> {
+  checkOptions("readJobs", parameters, READ_JOBS_PARAMETERS);
   const { domain, sources, fromBlock, signal, clock, logger } = parameters;
 
   let events: ReturnType<typeof getJobEvents> = [];

@@ -33,7 +33,9 @@ async function count(text: string, given?: TableMapping) {
   assert.ok(parts.problems === undefined);
 
   const announcement = writeAnnouncement({ program, settings: { seats: "1" }, ...shown?.announced });
-  const certificate = market.certificate("1\n", { prepared: makePackage(parts) });
+  const certificate = market.certificate("1\n", {
+    prepared: makePackage({ manifest: parts.manifest, files: parts.files }),
+  });
   const check = async (table: Uint8Array | undefined): Promise<string> => {
     const accepts = { ...market.accepts, providers: market.providers, rules: announcement.slice(-66), table };
     const { verdict, caveats } = await checkCertificate(certificate, { client: market.client, accepts });
