@@ -62,7 +62,7 @@ async function runJson(args: readonly string[]): Promise<unknown> {
   let printed = "";
   const stdout = { write: (text: string | Uint8Array) => (printed += String(text)) };
   const code = await run(["--json", ...args], (json) => createOutput({ json, stdout, stderr: { write: () => true } }));
-  assert.equal(code, 0, printed);
+  assert.equal(code, args.includes("--offline") ? 7 : 0, printed);
   return JSON.parse(printed);
 }
 
