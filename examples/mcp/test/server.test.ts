@@ -188,7 +188,10 @@ test("a draw takes its name, and its example has no seed", async (t) => {
 });
 
 test("the SDK's advice names the tools and their arguments", async (t) => {
-  const load: Work = async (request) => ({ ...OUTPUT, warnings: (await loadProgram(request)).notes });
+  const load: Work = async ({ program, files, localFiles, settings }) => ({
+    ...OUTPUT,
+    warnings: (await loadProgram({ program, files, localFiles, settings })).notes,
+  });
   const { run } = await start(t, load, 600_000);
   const table = { program: "totals", files: { "t.csv": "Group,Amount,Status\nAda,1,paid\n" } };
 
