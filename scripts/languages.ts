@@ -27,7 +27,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../runtimes/src/{output-warnings,python/wording}.ts",
       "../../sdk/src/links/{organizer-wording,plan-result}.ts",
       "../../sdk/src/verify/{parse/link,parse/link-file,read/read-link}.ts",
-      "../../sdk/src/verify/verdict/*wording.ts",
+      "../../sdk/src/verify/wording/*.ts",
     ],
     { cwd: app },
   ).sort()) {

@@ -65,6 +65,7 @@ export {
   type CheckedCertificate,
   checkCertificate,
 } from "./verify/check-certificate.ts";
+export { type CheckedLink, type CheckLinkOptions, checkLink } from "./verify/check-link.ts";
 export type { CertificateAccepts } from "./verify/parse/accepts.ts";
 export {
   type Certificate,

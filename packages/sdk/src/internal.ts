@@ -82,4 +82,4 @@ export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTas
 export type { CheckHooks } from "./queries/checks/types.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
 export { checkRunKey } from "./store/run-store.ts";
-export type { CheckedOrigin } from "./verify/read/check-origins.ts";
+export type { CheckedOrigin } from "./verify/verdict/describe-origins.ts";

@@ -9,11 +9,9 @@ const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
 const PROGRAMS = /\/programs\/src\/(index|internal|catalog|setting-warnings|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
-const VERDICT =
-  /\/(receipt-check\/src\/(internal-questions|verdict|words)|sdk\/src\/verify\/verdict\/[\w-]*wording)\.ts$/;
+const VERDICT = /\/(receipt-check\/src\/(internal-questions|verdict|words)|sdk\/src\/verify\/wording\/\w+)\.ts$/;
 /** A link's page shows its program, its table's rules and its verdict, so all modules that lead to them. */
-const LINKS =
-  /\/sdk\/src\/(links\/[\w-]+|verify\/(check-link|parse\/(link|link-file|announcement)|read\/read-link|compare\/(announced-rules|optional-columns)))\.ts$/;
+const LINKS = /\/sdk\/src\/(links\/[\w-]+|verify\/(parse\/(link|link-file|announcement)|read\/read-link))\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
 const WARNINGS = /\/runtimes\/src\/(index|internal|python\/(explain-run|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */

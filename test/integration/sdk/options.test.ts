@@ -16,13 +16,13 @@ const WITH_OPTIONS: Readonly<Record<string, readonly number[]>> = {
   ...at([0], "buildInputs connect createDomainClient createFollower createJobClient createLogReader createProver"),
   ...at([0], "createRelayClient createRequester createSafeBatch createSubject createTree encodeApproveToken"),
   ...at([0], "encodeDeposit fileKeyStore fileRunStore fileSubjectStore makePackage packageScript ProcessesAhead"),
-  ...at([0], "readJobs reviewConsent selectOffers startRelay startWeb"),
+  ...at([0], "readJobs reviewConsent selectOffers startRelay startWeb verifyDraw"),
   ...at([1], "approveToken checkReceipt checkRewardJob consentLink deployResultRegistry deposit depositOrderFunds"),
   ...at([1], "depositTokens drawChallenge drawSeed fetchOrigins finishTransaction fundAccount getAccount getFunds"),
   ...at([1], "getJob getOrderState getStanding getToken hashRules openJob placeOrder postgresStore previewRewardClaim"),
   ...at([1], "publishOrderProgram publishRewardLink readAnswerTo readTable receiptLink retryCallback revokeRoot"),
   ...at([1], "rpcTransport runIsolated runPackage sendCall setPublisher settleJob verifyResult viemBlockSource"),
-  ...at([1], "announceLink runLink withdraw withdrawOrderFunds"),
+  ...at([1], "announceLink checkCertificate checkLink runLink withdraw withdrawOrderFunds"),
   ...at([2], "cancelJob gatherOffers resumeRun runAgent runDomain runPackageCached waitForSettlement"),
   ...at([3], "previewOwn"),
   ...at([0, 1], "loadProgram"),
@@ -45,7 +45,6 @@ const WITHOUT_OPTIONS = `
   readProgramResult recoverSubjectSecret RetryableError returnedConsent returnedReceipt rewardOf settingsProblem
   signConsent signEnvelope splitNames sqliteStore subjectFromSecret subjectIdOf summarizeResult takesCandidates termsOf testWallet
   toFixedDraw toOrderProgram totalLineAsData withAbiHelpers withInterpreter withRequiredEngine
-  checkCertificate verifyDraw
 `.split(/\s+/);
 
 function at(positions: readonly number[], names: string): Record<string, readonly number[]> {

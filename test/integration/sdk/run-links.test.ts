@@ -1,8 +1,7 @@
 // Announcing and running a link through the SDK's public calls, on a market with a relay and providers.
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
-import { type Connection, connect, type LinkPlan, type RunEvent } from "@quorate/sdk";
-import { checkLinkResult, openLink, parseLink } from "@quorate/sdk/internal/links";
+import { type Connection, checkLink, connect, type LinkPlan, type RunEvent } from "@quorate/sdk";
 import { announceLink, runLink } from "@quorate/sdk/links";
 import { privateKeyToAccount } from "viem/accounts";
 import { temporaryFolder } from "./fixture.ts";
@@ -36,22 +35,15 @@ describe("a link through the SDK", () => {
   }
 
   /** What a reader gets for each result: its job, and its caveats. */
-  async function read({ client }: Connection, url: string) {
-    const opened = await openLink(client, parseLink(url));
-    const { chainId, market: address, rpc } = market.network;
-    const found = opened.results.filter((result) => result.state === "found");
+  async function read(url: string) {
+    const { chainId, market: address, rpc, relays } = market.network;
+    const accepts = { chainId, market: address };
+    const { results } = await checkLink(url, { accepts, rpc, relays, knownProviders: market.providers });
 
-    return await Promise.all(
-      found.map(async (result) => {
-        const { verdict, caveats } = await checkLinkResult(opened, result, {
-          accepts: { chainId, market: address },
-          rpc,
-          knownProviders: market.providers,
-        });
-        assert.equal(verdict, "accepted");
-        return { jobId: result.jobId, caveats: caveats.map(({ id }) => id) };
-      }),
-    );
+    return results.map(({ verdict, jobId, caveats }) => {
+      assert.equal(verdict, "accepted");
+      return { jobId, caveats: caveats.map(({ id }) => id) };
+    });
   }
 
   it("counts an election once, however its call is stopped and repeated", async (t) => {
@@ -71,7 +63,7 @@ describe("a link through the SDK", () => {
     const results = await Promise.all([repeat(), repeat()]);
     const [{ jobId, text }] = results;
     assert.deepEqual(results.map(({ job }) => job === undefined).sort(), [false, true]);
-    assert.deepEqual([await read(second, url), await countJobs(second)], [[{ jobId, caveats: [] }], 1]);
+    assert.deepEqual([await read(url), await countJobs(second)], [[{ jobId, caveats: [] }], 1]);
 
     const elsewhere = await (await open(t)).runLink(request);
     assert.deepEqual([elsewhere.jobId, elsewhere.text, elsewhere.job], [jobId, text, undefined]);
@@ -88,7 +80,7 @@ describe("a link through the SDK", () => {
 
     const { warnings } = await quorate.runLink(recount, { confirmPlan: ({ isRecount }) => isRecount });
     assert.match(warnings.join(), /can reveal how someone voted/);
-    assert.equal((await read(quorate, url)).length, 2);
+    assert.equal((await read(url)).length, 2);
   });
 
   it("refuses another rule, a lost private filter and an unknown option before any transaction", async (t) => {
@@ -148,7 +140,7 @@ describe("a link through the SDK", () => {
 
     const count = await announceLink(client, { ...COUNT, name: "Committee" });
     const { jobId } = await runLink(client, { link: count.file, data: BALLOTS, options });
-    assert.deepEqual(await read(quorate, count.url), [{ jobId, caveats: [] }]);
+    assert.deepEqual(await read(count.url), [{ jobId, caveats: [] }]);
 
     passTime(t);
     const rules = { program: "draw", name: "June raffle", settings: { winners: "1" }, mapping: MAPPING };

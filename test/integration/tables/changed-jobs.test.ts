@@ -8,10 +8,11 @@ import { sha256 } from "viem";
 import { loadProgram } from "../../../packages/sdk/src/load/load-program.ts";
 import { NO_ORIGINAL, serializeRecord } from "../../../packages/sdk/src/programs/tables/record.ts";
 import { BY_BEACON, getDrawArguments } from "../../../packages/sdk/src/testing/locked-draw.ts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { buildResult, market } from "../../../packages/sdk/src/testing/opened-link.ts";
-import { checkLinkResult } from "../../../packages/sdk/src/verify/check-link.ts";
-import { encodeLinkFile, parseLinkFile } from "../../../packages/sdk/src/verify/parse/link-file.ts";
+import { checkLink } from "../../../packages/sdk/src/verify/check-link.ts";
+import { encodeCertificate } from "../../../packages/sdk/src/verify/parse/certificate.ts";
+import { formatLink } from "../../../packages/sdk/src/verify/parse/link.ts";
+import { encodeLinkFile } from "../../../packages/sdk/src/verify/parse/link-file.ts";
 import { openLink } from "../../../packages/sdk/src/verify/read/read-link.ts";
 import { type Rules, recordOnLink } from "./recorded-link.ts";
 import { getRows, getSettings, joinRows, type Rows, run, SEED, type Settings, USUAL_WAYS, WAYS } from "./samples.ts";
@@ -160,7 +161,7 @@ async function givesSameResult(honest: Job, { pkg }: Job): Promise<boolean> {
   return announced.names === changed.names && announced.tickets === changed.tickets;
 }
 
-const ROUTES = ["link", "file"] as const;
+const ROUTES = ["link", "file", "certificate"] as const;
 
 /** Empty if the verdict is green. */
 async function listObjections(job: Job, route: (typeof ROUTES)[number]): Promise<readonly string[]> {
@@ -170,14 +171,18 @@ async function listObjections(job: Job, route: (typeof ROUTES)[number]): Promise
   const certificate = claimedResult === undefined ? settled : { ...settled, result: utf8(claimedResult) };
   const { client, relays, link } = await recordOnLink(rules, certificate, locked);
 
-  let opened = await openLink({ client, relays }, link);
-  if (route === "file")
-    opened = await openLink({ client, relays: memoryRelays(market.accepts) }, parseLinkFile(encodeLinkFile(opened)));
-
-  const [result] = opened.results;
-  assert.equal(result?.state, "found");
   const reader = { client: client.public, accepts: { ...market.accepts, table }, knownProviders: market.providers };
-  const { verdict, caveats } = await checkLinkResult(opened, result, reader);
+  const url = formatLink("https://market.example", link);
+  const { results } = await (route === "file"
+    ? checkLink(encodeLinkFile(await openLink({ client, relays }, link)), reader)
+    : checkLink(url, {
+        ...reader,
+        relays,
+        certificate: route === "link" ? undefined : encodeCertificate(certificate),
+      }));
+
+  const [{ verdict, caveats, certificate: shown } = assert.fail()] = results;
+  assert.ok(shown !== undefined);
   return verdict === "accepted" ? caveats.map(({ id, reason }) => reason ?? id) : [verdict];
 }
 

@@ -18,9 +18,14 @@ import {
   getDrawArguments,
   SEED_TIME,
 } from "../../../packages/sdk/src/testing/locked-draw.ts";
-import { buildLink, buildResult, ELECTION, market } from "../../../packages/sdk/src/testing/opened-link.ts";
+import {
+  buildLink,
+  buildResult,
+  checkLinkResult,
+  ELECTION,
+  market,
+} from "../../../packages/sdk/src/testing/opened-link.ts";
 import { checkCertificate } from "../../../packages/sdk/src/verify/check-certificate.ts";
-import { checkLinkResult } from "../../../packages/sdk/src/verify/check-link.ts";
 import { getRows, getSettings } from "./samples.ts";
 
 function toMapping(names: readonly string[]): TableMapping {

@@ -1,7 +1,7 @@
 // Checks a sample as its reader would.
 import { utf8 } from "@quorate/core/internal";
 import { type CheckedCertificate, checkCertificate, type MarketClient } from "@quorate/sdk";
-import { checkLinkResult, type LinkClient, openLink, parseLinkFile } from "@quorate/sdk/internal/links";
+import { checkLink, type LinkClient, openLink, parseLinkFile } from "@quorate/sdk/internal/links";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, createChainClient, type Demand, released, type Sample, type View } from "./samples.ts";
 
@@ -23,9 +23,12 @@ async function checkView(view: View, { again, ...required }: Demand, chain: Chai
   if ("certificate" in view) return toWord(await checkCertificate(view.certificate, options));
 
   const opened = await openLink(createLinkClient(chain), parseLinkFile(view.linkFile));
-  const words = opened.results.map(async (result) =>
-    result.state === "found" ? toWord(await checkLinkResult(opened, result, options)) : result.state,
-  );
+  const words = opened.results.map(async (result) => {
+    if (result.state !== "found") return result.state;
+
+    const { results } = await checkLink(opened, { ...options, certificate: result.certificate });
+    return results.map(toWord).join();
+  });
   return (await Promise.all(words)).join("+");
 }
 

@@ -11,7 +11,7 @@ import { encodeCertificate, parseCertificate } from "@quorate/sdk";
 import { hashRules } from "@quorate/sdk/certificates";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import {
-  checkLinkResult,
+  checkLink,
   findReward,
   openLink,
   openRewardLink,
@@ -86,10 +86,8 @@ test("the link's file that b11844bdd saved on a real market has its rules and it
   assert.partialDeepStrictEqual(announcement, { name: "Sample board 2027", program: { name: "stv", version: "1.2" } });
 
   const opened = await openLink({ relays, client: { ...client, chainId, market } }, source);
-  const [result] = opened.results;
-  assert.ok(result?.state === "found");
-  const checked = await checkLinkResult(opened, result, { accepts: { chainId, market }, again: true });
-  assert.partialDeepStrictEqual(checked, {
+  const { results } = await checkLink(opened, { accepts: { chainId, market }, again: true });
+  assert.partialDeepStrictEqual(results[0], {
     verdict: "unanchored",
     certificate: { request: { requester } },
     steps: [{ id: "again", state: "passed" }],

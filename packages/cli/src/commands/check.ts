@@ -31,6 +31,7 @@ export function checkCommand(command: Command): void {
     .argument("<file>", "announcement link or its file, certificate as a file or link, or the ID of a public job")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "JSON-RPC URLs of its chain (default: your network's)")
+    .option("--link <link>", "accept only a result of this announcement link, or of its file")
     .option("--rules <hash>", "accept only a job with this announced hash, from quorate job rules")
     .option("--table <file>", "accept only if this published table, read as the job says, yields the job's data")
     .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
@@ -51,7 +52,7 @@ export function checkCommand(command: Command): void {
 }
 
 async function check(context: Context, file: string, typed: CheckOptions): Promise<void> {
-  const options = { ...typed, inputs: [file] };
+  const options = { ...typed, inputs: typed.link === undefined ? [file] : [file, typed.link] };
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
   requireDestination(options);
@@ -63,9 +64,14 @@ async function check(context: Context, file: string, typed: CheckOptions): Promi
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
 
-  const source = await findLinkSource(file);
-  if (source !== undefined)
-    return await (await import("../job/link/check-link.ts")).checkLink(context, source, options);
+  const source = await findLinkSource(options.link ?? file);
+  if (source !== undefined) {
+    const { checkAgainstLink } = await import("../job/link/check-link.ts");
+    const saved = options.link === undefined ? undefined : await loadCertificate(context, file);
+    return await checkAgainstLink(context, source, options, saved);
+  }
+  if (options.link !== undefined)
+    throw new FatalError("USAGE_CERTIFICATE", "--link takes an announcement link, or the path of its file.");
 
   const certificate = await loadCertificate(context, file);
   const { market, rpc } = await resolveTrustedMarket(context, certificate, options);
@@ -81,7 +87,7 @@ async function check(context: Context, file: string, typed: CheckOptions): Promi
     toCheckJson(certificate, checked, options),
     describeCheck(context, certificate, checked, options),
   );
-  requireGreen(checked.verdict, checked.caveats.length > 0);
+  requireGreen(checked.verdict, !checked.isVerified);
 }
 
 /** Reads a certificate from a file or link, or builds the one of a public job. */
@@ -92,6 +98,7 @@ async function loadCertificate(context: Context, source: string): Promise<Certif
 
   if (/^0x[0-9a-f]{64}$/i.test(source)) return await certifyPublic(context, source.toLowerCase() as Hex);
   if (/^https?:/i.test(source)) return parseCertificate(await readLink(source, context.signal));
+  if (source.includes("#/certificate/") && !existsSync(source)) return parseCertificate(source);
 
   const { readTextFile } = await import("../input/json-file.ts");
   return parseCertificate(readTextFile(source, "certificate", MAX_CERTIFICATE_BYTES));

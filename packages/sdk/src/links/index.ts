@@ -2,8 +2,7 @@
 // Pages import all of this on demand, so it leaves out `runLink`, which would add the job engine to each.
 
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "../chain/result-registry.ts";
-export { checkLinkResult } from "../verify/check-link.ts";
-export { listAnnouncedSettings, listTableRules } from "../verify/compare/announced-rules.ts";
+export { checkLink } from "../verify/check-link.ts";
 export { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
 export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "../verify/parse/link.ts";
 export { encodeLinkFile, isLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
@@ -18,9 +17,9 @@ export {
   type OpenedLink,
   openLink,
 } from "../verify/read/read-link.ts";
-export { linkWording } from "../verify/verdict/link-wording.ts";
 export { announce, uploadLink } from "./announce.ts";
 export { type AnnouncedLink, announceLink, hasPrivateFilters } from "./announce-link.ts";
+export { listAnnouncedSettings, listTableRules } from "./describe-rules.ts";
 export { hasNamesake, type LinkNotes } from "./link-notes.ts";
 export {
   findResult,

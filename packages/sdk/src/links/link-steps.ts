@@ -5,7 +5,6 @@ import type { Hex } from "viem";
 import { isPlainReading, readTableRecord } from "../programs/tables/record.ts";
 import { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
 import { type LinkClient, type LinkSource, type OpenedLink, openLink } from "../verify/read/read-link.ts";
-import { linkWording } from "../verify/verdict/link-wording.ts";
 import { requireServed } from "./announce.ts";
 import { organizerWording } from "./organizer-wording.ts";
 import { isDataPublic, type PlannedJob, planResult, type ResultPlan } from "./plan-result.ts";
@@ -93,7 +92,7 @@ export async function publishLinkJob(
 
 /** What it means to add a result to a link that has one. */
 export function getRecountWarning({ program }: LinkAnnouncement): string {
-  return program.name === "stv" ? linkWording.warnings.ballotRecount : linkWording.warnings.recount;
+  return program.name === "stv" ? organizerWording.ballotRecount : organizerWording.recount;
 }
 
 /** A job's result on a link. */

@@ -1,7 +1,11 @@
-// What an organizer is told besides a verdict's caveats. The web app's build translates this file.
+// What an organizer is told before paying. The web app's build translates this file.
 
 /** The texts about announcing and running a link. */
 export type OrganizerWording = {
+  readonly recount: string;
+  readonly ballotRecount: string;
+  readonly tooLarge: string;
+  caveat(clause: string): string;
   readonly sameName: string;
   readonly contactDetails: string;
   /** Follows a warning about how a table was read. */
@@ -10,6 +14,11 @@ export type OrganizerWording = {
 
 /** The English texts. */
 export const organizerWording: OrganizerWording = {
+  recount: "This link already has a result. The new one will appear beside it, and both stay public.",
+  ballotRecount:
+    "This link already has a count. The recount will appear beside it, and the difference between the two can reveal how someone voted.",
+  tooLarge: "The data is too large for a link, so readers won't see it, and can't fully verify the result.",
+  caveat: (clause) => `Readers will be warned that ${clause}.`,
   sameName:
     "You've made another link with this name. Publish only one of them: a result on one shows on the other as unreadable.",
   contactDetails:

@@ -13,12 +13,11 @@ import { BY_BEACON, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
 import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
 import { scriptPackage } from "../testing/script-package.ts";
 import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
-import { linkWording } from "../verify/verdict/link-wording.ts";
-import { certificateWording } from "../verify/verdict/wording.ts";
+import { organizerWording as warnings } from "./organizer-wording.ts";
 import { isDataPublic, planResult } from "./plan-result.ts";
 
+const TEST_BEACON = warnings.caveat("the seed is from a test beacon, which anybody can predict");
 const { requester } = market;
-const { warnings } = linkWording;
 const pkg = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
 const more = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\nBela,Ada\n" });
 
@@ -70,7 +69,7 @@ test("nothing is paid while a silent server may have the result, but a lost one 
   await assert.rejects(plan(false), { code: "LINK_NOT_FOUND" });
   assert.deepEqual((await plan(true)).warnings, [
     warnings.ballotRecount,
-    warnings.caveat(linkWording.caveats.unseen.clause),
+    warnings.caveat("the account recorded another result under this name, which this link can't show"),
   ]);
 });
 
@@ -93,7 +92,7 @@ test("weighted ballots stay hidden, whatever a front end asks for", async () => 
 
   assert.deepEqual(await planResult(buildLink(ELECTION), { requester, pkg: weighted, showsData: true }), {
     showsData: false,
-    warnings: [warnings.caveat(certificateWording.caveats.dataHidden.clause)],
+    warnings: [warnings.caveat("the data is hidden")],
   });
 });
 
@@ -105,7 +104,7 @@ test("a list with contact details is hidden, unless the organizer says otherwise
 
 test("a list that is too large for a link is hidden, with a warning", async () => {
   const names = randomBytes(1_100_000).toString("base64url");
-  assert.deepEqual(await planDraw(names, true), { showsData: false, warnings: [warnings.tooLarge] });
+  assert.deepEqual(await planDraw(names, true), { showsData: false, warnings: [warnings.tooLarge, TEST_BEACON] });
 });
 
 test("a result that is too large for a link is stopped before payment", async () => {
@@ -142,7 +141,8 @@ test("warns of tickets that a link doesn't announce, and stops them if it has a 
   const mapping = { version: 1, columns: { name: "name" }, ignore: [] } as const;
 
   assert.deepEqual((await planResult(buildLink(RAFFLE), job)).warnings, [
-    warnings.caveat(linkWording.caveats.otherColumns("tickets").clause),
+    warnings.caveat("the data has the column tickets, which wasn't announced"),
+    TEST_BEACON,
   ]);
   await assert.rejects(planResult(buildLink({ ...RAFFLE, mapping }), job), { code: "LINK_RULES_DIFFER" });
 });
@@ -161,5 +161,8 @@ test("only the data of a count or a draw is public by default", async () => {
 test("data is hidden if it only fits a link without the result", async () => {
   const half = randomBytes(600_000);
   const job = { requester, pkg: await buildTrial(half.toString("base64url")), output: half, showsData: true };
-  assert.deepEqual(await planResult(buildLink(RAFFLE), job), { showsData: false, warnings: [warnings.tooLarge] });
+  assert.deepEqual(await planResult(buildLink(RAFFLE), job), {
+    showsData: false,
+    warnings: [warnings.tooLarge, TEST_BEACON],
+  });
 });

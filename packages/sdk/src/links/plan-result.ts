@@ -12,19 +12,19 @@ import type { Address } from "viem";
 import { getDrawDigest } from "../chain/draws/registry.ts";
 import { MAX_RESULTS } from "../chain/result-registry.ts";
 import { identifyProgram } from "../programs/identify/identify-program.ts";
-import type { IdentifiedJob } from "../programs/rules/coverage.ts";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
 import { canShowBallots } from "../programs/tables/sort-ballots.ts";
 import { toFixedDraw } from "../programs/to-fixed-draw.ts";
-import { compareRules, hasAnnouncedName } from "../verify/compare/announced-rules.ts";
-import type { RuleFindings } from "../verify/compare/check-rules.ts";
-import { compareColumns, withColumnCaveats } from "../verify/compare/optional-columns.ts";
+import { hasAnnouncedName } from "../verify/compare/link.ts";
+import { type Failure, isFailure, refused } from "../verify/findings.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
 import { deflate, MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
+import { predictCaveats } from "../verify/predict.ts";
 import { type LinkResult, type OpenedLink, requireKnownResults } from "../verify/read/read-link.ts";
-import { linkWording as words } from "../verify/verdict/link-wording.ts";
-import { tableWording } from "../verify/verdict/table-wording.ts";
-import { certificateWording } from "../verify/verdict/wording.ts";
+import { describeCaveat } from "../verify/verdict/describe-caveat.ts";
+import { describeFailure } from "../verify/verdict/describe-failure.ts";
+import { certificateWording } from "../verify/wording/wording.ts";
+import { organizerWording as words } from "./organizer-wording.ts";
 
 /** The job that an organizer is about to run. */
 export type PlannedJob = {
@@ -58,8 +58,9 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   const { announcement, results } = opened;
   const { requester, pkg, output = new Uint8Array() } = job;
 
-  const rules = await compareRules(announcement, { requester, pkg, isWhole: true });
-  if (typeof rules === "string") throw rulesDiffer(rules);
+  const planned = { ...announcement, requester, pkg, program: identifyProgram(pkg), isWhole: true };
+  const withData = await predictCaveats(opened, planned);
+  if (isFailure(withData)) throw rulesDiffer(withData);
 
   const published = results.filter((result) => result.state === "found").find((each) => isSame(opened, each, job));
   if (published !== undefined) return { published, showsData: false, warnings: [] };
@@ -73,17 +74,17 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   const isCount = announcement.program.name === "stv";
   const wantsData = (isCount ? undefined : job.showsData) ?? isDataPublic(pkg);
   const showsData = wantsData && (await fitsLink([output, ...listData(pkg)]));
-  const clauses = [
-    ...(showsData ? await listTableClauses(opened, pkg, rules) : []),
-    ...(isCount && !wantsData ? [certificateWording.caveats.dataHidden.clause] : []),
-    ...(results.some(({ state }) => state !== "found") ? [words.caveats.unseen.clause] : []),
-  ];
+  const caveats = showsData ? withData : await predictCaveats(opened, { ...planned, isWhole: false });
+  if (isFailure(caveats)) throw rulesDiffer(caveats);
 
-  const recount = isCount ? words.warnings.ballotRecount : words.warnings.recount;
+  const recount = isCount ? words.ballotRecount : words.recount;
   const warnings = [
     ...(results.length > 0 ? [recount] : []),
-    ...(wantsData && !showsData ? [words.warnings.tooLarge] : []),
-    ...clauses.map(words.warnings.caveat),
+    ...caveats.map((caveat) =>
+      caveat.code === "dataHidden" && wantsData
+        ? words.tooLarge
+        : words.caveat(describeCaveat(caveat, certificateWording).clause),
+    ),
   ];
   return { showsData, warnings };
 }
@@ -106,7 +107,8 @@ export function hasContactDetails(list: Uint8Array): boolean {
 }
 
 /** The error for a job that doesn't follow its link. */
-export function rulesDiffer(difference: string): FatalError {
+export function rulesDiffer(failure: Failure): FatalError {
+  const difference = describeFailure(failure, certificateWording);
   return new FatalError("LINK_RULES_DIFFER", `${difference} The link can't show such a job.`);
 }
 
@@ -125,7 +127,7 @@ function requireBeacon({ announcement, lockDigest }: OpenedLink, pkg: Package): 
 
   const hasSeed = settingsOf(pkg.manifest.args).seed !== PLACEHOLDERS.number;
   if (lockDigest === getDrawDigest(draw, "block") || (hasSeed && !hasAnnouncedName(announcement, pkg)))
-    throw rulesDiffer(words.differs.drawName);
+    throw rulesDiffer(refused({ code: "linkDrawName" }));
 }
 
 function isSame(
@@ -141,21 +143,6 @@ function isSame(
 
   const [own, other] = [listData(pkg), listData(decodePackage(shown.bytes))];
   return own.length === other.length && own.every((bytes, at) => equalBytes(bytes, other[at] as Uint8Array));
-}
-
-async function listTableClauses(
-  { announcement }: OpenedLink,
-  pkg: Package,
-  { tableCoverage: coverage }: RuleFindings,
-): Promise<readonly string[]> {
-  const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
-  // It imports the table reader, which a page with a link's rules doesn't need.
-  const { checkTables } = await import("../verify/compare/check-tables.ts");
-  const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
-  if (typeof found === "string") throw rulesDiffer(found);
-
-  const caveats = withColumnCaveats(found.caveats, await compareColumns(announcement, job));
-  return caveats.map(({ clause }) => clause);
 }
 
 async function fitsLink(contents: readonly Uint8Array[]): Promise<boolean> {

@@ -12,7 +12,7 @@ import { BY_BEACON, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
 import { memoryRelays } from "../testing/memory-relays.ts";
 import { COUNT } from "../testing/opened-link.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
-import { showsData } from "../verify/check-link.ts";
+import { getShows } from "../verify/parse/certificate.ts";
 import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
 import { listBlocks, type OpenedLink, openLink } from "../verify/read/read-link.ts";
 import { announce } from "./announce.ts";
@@ -20,7 +20,7 @@ import { keepLink, publishResult } from "./publish-result.ts";
 
 const listJobs = ({ results }: OpenedLink) => results.map((result) => result.state === "found" && result.jobId);
 const listShown = ({ results }: OpenedLink) =>
-  results.map((result) => result.state === "found" && showsData(result.certificate));
+  results.map((result) => result.state === "found" && getShows(result.certificate) === "everything");
 
 test("a job is recorded once, however often it's published, and a recount follows it", async (t) => {
   const { chain, context, link } = await setUpLink();

@@ -21,12 +21,11 @@ import { requireAccount } from "../chain/sending/send-call.ts";
 import { untilMined } from "../chain/sending/until-mined.ts";
 import type { Requester } from "../jobs/steps/index.ts";
 import { canShowBallots } from "../programs/tables/sort-ballots.ts";
-import { showsData } from "../verify/check-link.ts";
-import { compareRules, hasAnnouncedName } from "../verify/compare/announced-rules.ts";
-import { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
+import { compareJob } from "../verify/compare/compare-job.ts";
+import { isFailure, refused } from "../verify/findings.ts";
 import { type Certificate, certificateToJson } from "../verify/parse/certificate.ts";
 import { packContents } from "../verify/parse/certificate-link.ts";
-import { openShown } from "../verify/parse/open-shown.ts";
+import { parseJob, toShownJob } from "../verify/parse/parse-job.ts";
 import { seal } from "../verify/parse/seal.ts";
 import {
   getKeptUntil,
@@ -38,8 +37,6 @@ import {
   openLink,
   requireKnownResults,
 } from "../verify/read/read-link.ts";
-import { linkWording as words } from "../verify/verdict/link-wording.ts";
-import { certificateWording } from "../verify/verdict/wording.ts";
 import { uploadLink } from "./announce.ts";
 import { linkFull, rulesDiffer } from "./plan-result.ts";
 
@@ -92,7 +89,7 @@ export async function publishResult(
 
   const { address } = requireAccount(client);
   if (!isAddressEqual(address, before.announcement.requester))
-    throw rulesDiffer(words.differs.account(address, before.announcement.requester));
+    throw rulesDiffer(refused({ code: "linkAccount", account: address, organizer: before.announcement.requester }));
 
   // A recorded result that the servers lack may be this one.
   const result = await sealCertificate(context, before, parameters);
@@ -162,12 +159,13 @@ export async function recordBlock<Found>(
 
 async function sealCertificate(
   { requester }: PublishClient,
-  { link, announcement }: OpenedLink,
+  opened: OpenedLink,
   { jobId, showsData, signal }: PublishResultParameters,
 ): Promise<SealedResult> {
+  const { link, announcement } = opened;
   for (const shows of showsData ? (["everything", "program"] as const) : (["program"] as const)) {
     const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
-    const pkg = await requireRules(announcement, certificate);
+    const pkg = await requireRules(opened, certificate);
     if (shows === "everything" && announcement.program.name === "stv" && !canShowBallots(pkg)) continue;
 
     const sealed = await seal(packContents(certificateToJson(certificate)), link.key);
@@ -178,16 +176,15 @@ async function sealCertificate(
 }
 
 /** A record can't be taken back. Returns the files that the certificate shows. */
-async function requireRules(announcement: LinkAnnouncement, certificate: Certificate): Promise<Package> {
-  const pkg = await openShown(certificate, certificateWording);
-  const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
+async function requireRules({ announcement, results }: OpenedLink, certificate: Certificate): Promise<Package> {
+  const job = await parseJob(certificate);
+  if (isFailure(job)) throw rulesDiffer(job);
 
-  const compared = await compareRules(announcement, job);
-  if (typeof compared === "string") throw rulesDiffer(compared);
-  if (isDraw(announcement.program) && !hasAnnouncedName(announcement, pkg as Package))
-    throw rulesDiffer(words.differs.drawName);
-
-  return pkg as Package;
+  const { chainId, market } = certificate;
+  const link = { announcement, results, place: results.length };
+  const compared = await compareJob(toShownJob(job), { accepts: { chainId, market }, link });
+  if (isFailure(compared)) throw rulesDiffer(compared);
+  return job.pkg as Package;
 }
 
 function toBlock({ link, announcement }: OpenedLink, { request, sealed }: SealedResult, index: number): Uint8Array {

@@ -7,13 +7,21 @@ import { getAddress, type PublicClient } from "viem";
 import { examplePackage } from "../testing/example-package.ts";
 import { hangUp } from "../testing/fake-chain.ts";
 import { BY_BEACON, BY_BLOCK, COMMITTED_AT, createDrawChain, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
-import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
-import { type CheckedCertificate, checkCertificate } from "./check-certificate.ts";
-import { type CheckLinkOptions, checkLinkResult, listDrawCaveats } from "./check-link.ts";
+import {
+  buildLink,
+  buildResult,
+  COUNT,
+  checkLinkResult,
+  ELECTION,
+  type FoundResult,
+  market,
+} from "../testing/opened-link.ts";
+import { checkCertificate } from "./check-certificate.ts";
+import { type CheckLinkOptions, checkLink } from "./check-link.ts";
 import type { LinkAnnouncement } from "./parse/announcement.ts";
+import { encodeCertificate } from "./parse/certificate.ts";
 import type { LinkResult } from "./read/read-link.ts";
-import { linkWording } from "./verdict/link-wording.ts";
-import { certificateWording } from "./verdict/wording.ts";
+import { linkWording } from "./wording/links.ts";
 
 const ballots = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
 const count = buildResult(ballots);
@@ -40,7 +48,10 @@ test("a count that follows its link is green, and its verdict names the account 
   const { verdict, caveats, sentence } = await check(ELECTION, count);
 
   assert.deepEqual([verdict, caveats], ["accepted", []]);
-  assert.match(sentence, new RegExp(`Account ${market.requester} ran it .* public before voting began`));
+  assert.match(
+    sentence,
+    new RegExp(`Account ${getAddress(market.requester)} ran it .* organizer's post.* public before voting began`),
+  );
   assert.doesNotMatch(sentence, /This is result/);
 });
 
@@ -90,7 +101,7 @@ const otherTies = { ...ELECTION.settings, ties: "Ada; Bela; Chidi; Daria", seats
 for (const [what, announcement, result, reason] of [
   ["another account", { ...ELECTION, requester: stranger }, count, `and the link names ${stranger}.`],
   ["another program", ELECTION, draw, "which is Single transferable vote 1.2."],
-  ["a hidden program", ELECTION, buildResult(ballots, "result"), "isn't the announced one"],
+  ["a hidden program", ELECTION, buildResult(ballots, "result"), "doesn't show its program"],
   ["other settings", { ...ELECTION, settings: otherTies }, count, "announced ones: winners, ties."],
   ["other columns", { ...ELECTION, mapping: { version: 1, columns: {}, ignore: ["Email"] } }, count, "in its columns."],
   ["weights that its mapping lacks", mapColumns({ 1: "1" }), weighted, "in its columns."],
@@ -140,16 +151,6 @@ test("only a draw's verdict says that the reader saw its link in time", async ()
     [await saysSo(RAFFLE, draw, before), await saysSo(RAFFLE, draw, after), await saysSo(ELECTION, count, before)],
     [true, false, false],
   );
-});
-
-test("a draw that drand didn't decide has a caveat", () => {
-  const listFor = (source: Parameters<typeof getDrawArguments>[0]) => {
-    const checked = { draw: {}, program: { kind: "ready", args: getDrawArguments(source) } } as CheckedCertificate;
-    return Array.from(listDrawCaveats(checked, true, certificateWording), ({ id }) => id);
-  };
-
-  const sources = [BY_BEACON, { ...BY_BEACON, beacon: "the test beacon" } as const, BY_BLOCK, "dice"];
-  assert.deepEqual(sources.map(listFor), [[], ["draw"], ["draw"], ["draw"]]);
 });
 
 test("the link of another program had to be public before its data was collected", async () => {
@@ -210,4 +211,72 @@ test("a reader who names the day that begins with the lock hasn't seen the link 
 test("a count's deadline is its settlement, which its organizer can't put off by recording it late", async () => {
   const { sentence } = await check(ELECTION, count);
   assert.equal((await check(ELECTION, { ...count, recordedAt: 4_000_000_000 })).sentence, sentence);
+});
+
+/** The verdict on a saved certificate, checked against a link with these results. */
+async function checkSaved({ certificate }: FoundResult, results: readonly LinkResult[], announcement = ELECTION) {
+  const reader = { client: market.client, accepts: market.accepts, knownProviders: market.providers };
+  const checked = await checkLink(buildLink(announcement, results), {
+    ...reader,
+    certificate: encodeCertificate(certificate),
+  });
+  const [verdict = assert.fail()] = checked.results;
+  assert.equal(checked.isVerified, verdict.isVerified);
+  return verdict;
+}
+
+const recount = buildResult(await examplePackage(COUNT, { text: "1,2\nBela,Ada\nBela,\n" }));
+const missing = { state: "missing", isCertain: true, hash: testHash(9), recordedAt: 1 } as const;
+
+test("a saved certificate gets its link's verdict, even if it shows less than the link", async () => {
+  const { sentence } = await check(ELECTION, count);
+
+  for (const certificate of [count.certificate, { ...count.certificate, package: undefined }]) {
+    const saved = await checkSaved({ ...count, certificate }, [count]);
+    assert.deepEqual([saved.isVerified, saved.sentence], [true, sentence]);
+  }
+});
+
+test("a saved certificate's verdict names the link's other results", async () => {
+  const { sentence, explanation } = await checkSaved(count, [count, recount]);
+
+  assert.match(sentence, /This is result 1 of 2/);
+  assert.ok(explanation.some((line) => line.startsWith(`Result 2 is job ${recount.jobId}`)));
+});
+
+const edited = { ...count, certificate: { ...count.certificate, result: Uint8Array.of(1) } };
+for (const [what, saved, results, announcement, expected] of [
+  ["the organizer's own count that was never recorded", recount, [count], ELECTION, "refused notRecorded"],
+  ["a count whose link has no result", count, [], ELECTION, "refused notRecorded"],
+  ["a count that may be a result that no server has", count, [missing], ELECTION, "unknown recordUnknown"],
+  ["a recorded count beside one that no server has", count, [count, missing], ELECTION, "caveat unseen"],
+  ["a recorded job with an edited result", edited, [count], ELECTION, "refused otherResult"],
+  ["another account's count", count, [count], { ...ELECTION, requester: stranger }, "refused linkAccount"],
+] as const) {
+  test(`a link doesn't verify ${what}`, async () => {
+    const { isVerified, findings } = await checkSaved(saved, results, announcement);
+    assert.deepEqual([isVerified, ...findings.map(({ state, code }) => `${state} ${code}`)], [false, expected]);
+  });
+}
+
+test("without its link, a count says to compare it, names the account, and accuses nobody", async () => {
+  const reader = { client: market.client, accepts: market.accepts, knownProviders: market.providers };
+  const { isVerified, sentence } = await checkCertificate(count.certificate, reader);
+
+  assert.equal(isVerified, false);
+  assert.match(sentence, new RegExp(`Account ${getAddress(market.requester)} .* organizer's post.* organizer's link`));
+  assert.doesNotMatch(sentence, /decided|withdrew|chose/);
+});
+
+test("a link isn't verified without a result, or for a reader of another market", async () => {
+  const reader = { client: market.client, accepts: market.accepts };
+  assert.equal((await checkLink(buildLink(ELECTION), reader)).isVerified, false);
+
+  const elsewhere = { ...reader, accepts: { ...market.accepts, market: stranger } };
+  await assert.rejects(checkLink(buildLink(ELECTION, [count]), elsewhere), { code: "LINK_INVALID" });
+});
+
+test("a requirement that the link states is refused, and not ignored", async () => {
+  const accepts = { ...market.accepts, requester: stranger };
+  await assert.rejects(check(ELECTION, count, { accepts }), { code: "ACCEPTS_INVALID" });
 });

@@ -1,141 +1,151 @@
-import { parseSeedSource, settingsOf } from "@quorate/programs/internal";
-import { type CheckCertificateOptions, type CheckedCertificate, checkCertificate } from "./check-certificate.ts";
-import { compareRules, getRequiredRules, hasAnnouncedName } from "./compare/announced-rules.ts";
-import { type CertificateCaveat, formatAcceptedSentence } from "./compare/caveats.ts";
-import { compareColumns, withColumnCaveats } from "./compare/optional-columns.ts";
-import type { CertificateAccepts } from "./parse/accepts.ts";
-import { isDraw, type LinkAnnouncement } from "./parse/announcement.ts";
-import type { Certificate } from "./parse/certificate.ts";
-import { isSurelyAfter, parseNotBefore } from "./parse/not-before.ts";
-import type { LinkResult, OpenedLink } from "./read/read-link.ts";
-import { linkWording as words } from "./verdict/link-wording.ts";
-import { type CertificateWording, certificateWording } from "./verdict/wording.ts";
+import { FatalError, type OptionNames } from "@quorate/core/internal";
+import { createRelayClient, type RelayClient } from "@quorate/wire/internal";
+import { limitSignal } from "../common/limit-signal.ts";
+import { CHECK_OPTIONS } from "./check-certificate.ts";
+import { isFailure, refused, unknown } from "./findings.ts";
+import { type CertificateAccepts, validateOptions } from "./parse/accepts.ts";
+import { type Certificate, getShows } from "./parse/certificate.ts";
+import { parseLink } from "./parse/link.ts";
+import { isLinkFile, parseLinkFile } from "./parse/link-file.ts";
+import { parseNotBefore } from "./parse/not-before.ts";
+import { parseJob } from "./parse/parse-job.ts";
+import { getClient, READ_TIMEOUT_MS } from "./read/read-chain.ts";
+import { type LinkSource, type OpenedLink, openLink, requireMarket } from "./read/read-link.ts";
+import { rejectJob } from "./verdict/give-verdict.ts";
+import type { CheckedCertificate } from "./verdict/types.ts";
+import { type CheckCertificateOptions, verify } from "./verify.ts";
+import { certificateWording } from "./wording/wording.ts";
 
-/** Options of {@link checkLinkResult}. */
+/** Options of {@link checkLink}. */
 export type CheckLinkOptions = Omit<CheckCertificateOptions, "accepts"> & {
-  /** The reader's market, and anything else that they require. */
-  readonly accepts: Omit<CertificateAccepts, "rules" | "requester" | "draw" | "notBefore">;
-  /** When the reader says that the link was public. The link itself never supplies that. */
-  readonly notBefore?: CertificateAccepts["notBefore"];
+  /** The market that you trust, and anything that you require besides the link's rules. */
+  readonly accepts: Omit<CertificateAccepts, (typeof STATED_BY_LINK)[number]>;
+  /** The URLs of your market's relays. A link never chooses them, and its file needs none. */
+  readonly relays?: readonly string[] | RelayClient | undefined;
+  /** Checks this certificate against the link, instead of the link's own results. */
+  readonly certificate?: string | Certificate | undefined;
+  /** When the link was public, as the organizer's post shows, in ISO 8601 or Unix seconds. */
+  readonly notBefore?: string | number | undefined;
   /** When this device first opened the link, in Unix seconds. */
   readonly seenAt?: number | undefined;
 };
 
-type FoundResult = Extract<LinkResult, { state: "found" }>;
+/** What {@link checkLink} returns. */
+export type CheckedLink = {
+  /** Green: there is a result, and every one in `results` is verified. */
+  readonly isVerified: boolean;
+  /** The announcement, and what the chain records under it. Pass it again to skip reading that. */
+  readonly link: OpenedLink;
+  /**
+   * A verdict for each recorded result, oldest first, or only the one for `certificate`. With several results, your
+   * table only has to yield the data of one, and `matchesTable` says which.
+   */
+  readonly results: readonly (CheckedCertificate & { readonly matchesTable?: boolean })[];
+};
+
+const STATED_BY_LINK = ["rules", "requester", "draw", "notBefore"] as const;
+
+const OPTIONS: OptionNames<CheckLinkOptions> = {
+  ...CHECK_OPTIONS,
+  relays: true,
+  certificate: true,
+  notBefore: true,
+  seenAt: true,
+};
+
+const SHOWS = ["result", "program", "everything"];
 
 /**
- * Verifies one of a link's results against its announcement and the chain. An accepted verdict names the account, and
- * the time by which the link had to be public.
+ * Verifies an announcement link's results, or one certificate, against the link's rules and the chain. An accepted
+ * verdict names the account, and the time by which the link had to be public. Compare both with the organizer's post.
  *
- * @throws FatalError `ACCEPTS_INVALID`
+ * @param link The link, also with other text around it, or the text of its file.
+ * @throws FatalError `ACCEPTS_INVALID`, `LINK_INVALID`; RetryableError `LINK_NOT_FOUND`, `NODE_UNREACHABLE`,
+ *   `NODE_REFUSED`.
  */
-export async function checkLinkResult(
+export async function checkLink(link: string | OpenedLink, options: CheckLinkOptions): Promise<CheckedLink> {
+  validateLinkOptions(options);
+
+  const opened = typeof link === "string" ? await readLink(link, options) : link;
+  requireMarket(opened.announcement, options.accepts);
+
+  const { certificate } = options;
+  const results =
+    certificate === undefined ? await checkResults(opened, options) : [await checkSaved(opened, certificate, options)];
+  return { isVerified: results.length > 0 && results.every(({ isVerified }) => isVerified), link: opened, results };
+}
+
+function validateLinkOptions(options: CheckLinkOptions): void {
+  validateOptions("checkLink", OPTIONS, options);
+  const { accepts, notBefore = 0, seenAt = 0 } = options;
+  for (const time of [notBefore, seenAt]) parseNotBefore(time);
+
+  const stated = STATED_BY_LINK.find((name) => Reflect.get(accepts, name) !== undefined);
+  if (stated === undefined) return;
+
+  const advice = stated === "notBefore" ? "Pass it in its options" : "The link states it";
+  throw new FatalError("ACCEPTS_INVALID", `checkLink doesn't take ${stated} in its accepts. ${advice}.`);
+}
+
+async function readLink(text: string, options: CheckLinkOptions): Promise<OpenedLink> {
+  const { accepts, relays: given } = options;
+  const domain = { chainId: accepts.chainId, market: accepts.market };
+  const signal = limitSignal(options.signal, READ_TIMEOUT_MS);
+
+  const reader = getClient(options, signal);
+  if (reader === undefined)
+    throw new FatalError("ACCEPTS_INVALID", "Only the chain lists a link's results. Pass rpc or client.");
+
+  const source: LinkSource = isLinkFile(text) ? parseLinkFile(text) : parseLink(text);
+  const relays = given === undefined || "getBlock" in given ? given : createRelayClient({ urls: given, domain });
+  if (relays === undefined && source.blocks === undefined)
+    throw new FatalError("ACCEPTS_INVALID", "The market's relays hold a link. Pass relays, or the link's file.");
+
+  return await openLink({ client: { ...domain, public: reader }, relays }, source, { signal });
+}
+
+/** A recount has other data, so the reader's table only has to yield that of one result. */
+async function checkResults(opened: OpenedLink, options: CheckLinkOptions): Promise<CheckedLink["results"]> {
+  const verdicts: CheckedCertificate[] = [];
+  for (const place of opened.results.keys()) verdicts.push(await checkResult(opened, place, options));
+
+  const { table, ...accepts } = options.accepts;
+  if (table === undefined || !verdicts.some(({ verdict }) => verdict === "accepted")) return verdicts;
+
+  const results = [];
+  for (const [place, checked] of verdicts.entries()) {
+    const own = checked.verdict === "refused" ? await checkResult(opened, place, { ...options, accepts }) : checked;
+    results.push(own.certificate === undefined ? own : { ...own, matchesTable: checked.verdict === "accepted" });
+  }
+  return results;
+}
+
+async function checkResult(opened: OpenedLink, place: number, options: CheckLinkOptions): Promise<CheckedCertificate> {
+  const { notBefore, seenAt, wording = certificateWording } = options;
+  const result = opened.results[place];
+  if (result?.state === "found")
+    return await verify(result.certificate, options, { ...opened, place, notBefore, seenAt });
+
+  const failure = result?.state === "missing" ? unknown({ code: "resultMissing" }) : refused({ code: "resultForeign" });
+  return rejectJob({}, "here", failure, wording);
+}
+
+/** The reader's result is checked, with the files and evidence of whichever copy of that job has more. */
+async function checkSaved(
   opened: OpenedLink,
-  result: FoundResult,
-  { notBefore, seenAt, ...options }: CheckLinkOptions,
+  given: string | Certificate,
+  options: CheckLinkOptions,
 ): Promise<CheckedCertificate> {
-  const { announcement } = opened;
-  const { wording = certificateWording } = options;
-  if (notBefore !== undefined) parseNotBefore(notBefore);
+  const { notBefore, seenAt, wording = certificateWording } = options;
+  const job = await parseJob(given);
+  if (isFailure(job)) return rejectJob({}, "here", job, wording);
 
-  const rules = getRequiredRules(announcement, showsData(result.certificate));
-  const accepts = { ...options.accepts, rules, requester: announcement.requester };
-  const checked = await checkCertificate(result.certificate, { ...options, accepts });
-  if (checked.verdict === "refused") return await explainRefusal(announcement, checked, wording);
+  const copies = opened.results.filter((result) => result.state === "found").filter(({ jobId }) => jobId === job.jobId);
+  const record = copies.find(({ certificate }) => certificate === given) ?? copies[0];
+  const place = record === undefined ? "unrecorded" : opened.results.indexOf(record);
 
-  const { settlement, program, draw, package: pkg } = checked;
-  if (checked.verdict !== "accepted" || settlement === undefined || program?.kind !== "ready") return checked;
-
-  const columns =
-    pkg && showsData(result.certificate) ? await compareColumns(announcement, { ...pkg, program }) : undefined;
-  if (columns?.differing.length && announcement.mapping !== undefined)
-    return refuse(checked, words.differs.table(words.tableTopics.columns), wording);
-
-  const deadline = draw?.committedAt ?? settlement.settledAt ?? result.recordedAt;
-  const isSeenInTime = isSurelyAfter(deadline, seenAt) || isSurelyAfter(deadline, notBefore);
-  const isSeenLate = !isSeenInTime && notBefore !== undefined && parseNotBefore(notBefore) > deadline;
-
-  // The verdict itself names the account and the time, which replaces a certificate's caveats about them.
-  const kept = checked.caveats.filter(({ id }) => id !== "draw" && id !== "drawAccount");
-  const caveats = [
-    ...(columns === undefined ? kept : withColumnCaveats(kept, columns, await wording.tables())),
-    ...listDrawCaveats(checked, isSeenInTime, wording),
-    ...(isSeenLate ? [toCaveat("seenLate")] : []),
-    ...(opened.results.some(({ state }) => state !== "found") ? [toCaveat("unseen")] : []),
-  ];
-
-  const sentences = [
-    formatAcceptedSentence(settlement, { accepts, program }, caveats, wording),
-    words.byAccount(announcement.requester),
-    describeDeadline(announcement, deadline, wording),
-    ...(isSeenInTime && draw !== undefined ? [words.seenInTime] : []),
-    ...(opened.results.length > 1 ? [words.position(opened.results.indexOf(result) + 1, opened.results.length)] : []),
-  ];
-  const findings = new Set([...caveats, ...checked.steps].map((each) => each.words));
-  const explanation = [...findings, ...checked.explanation.slice(-1)];
-  return { ...checked, caveats, sentence: sentences.join(" "), explanation };
-}
-
-/** Whether a certificate includes its job's data. */
-export function showsData({ package: shown }: Certificate): boolean {
-  return shown !== undefined && !("parts" in shown);
-}
-
-/** A hash only says that something differs. The announcement has the rules themselves. */
-async function explainRefusal(
-  announcement: LinkAnnouncement,
-  checked: CheckedCertificate,
-  wording: CertificateWording,
-): Promise<CheckedCertificate> {
-  const { certificate, package: pkg } = checked;
-  if (certificate === undefined) return checked;
-
-  const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
-  const compared = await compareRules(announcement, job);
-  const hasOtherName = isDraw(announcement.program) && pkg !== undefined && !hasAnnouncedName(announcement, pkg);
-  if (typeof compared !== "string" && !hasOtherName) return checked;
-
-  return refuse(checked, typeof compared === "string" ? compared : words.differs.drawName, wording);
-}
-
-/** Like any refusal, it repeats none of the certificate's claims. */
-function refuse(
-  { certificate, jobId, package: pkg, shows, isIncomparable }: CheckedCertificate,
-  reason: string,
-  wording: CertificateWording,
-): CheckedCertificate {
-  const sentence = isIncomparable ? wording.incomparable(reason) : wording.refused(reason);
-  const steps = [{ id: "here", state: "refused", words: reason }] as const;
-  const found = { certificate, jobId, package: pkg, shows, ...(isIncomparable && { isIncomparable }) };
-  return { ...found, verdict: "refused", sentence, caveats: [], explanation: [], facts: [], steps };
-}
-
-/** What a link's reader has to know about a draw that passed its check. */
-export function* listDrawCaveats(
-  { draw, program }: CheckedCertificate,
-  isSeenInTime: boolean,
-  wording: CertificateWording,
-): Generator<CertificateCaveat> {
-  if (draw === undefined || program?.kind !== "ready") return;
-
-  // The rules hash of a draw already refuses any seed but a beacon's.
-  const source = parseSeedSource(settingsOf(program.args).from ?? "");
-  const isByDrand = source !== undefined && "beacon" in source && source.beacon === "drand quicknet";
-  const { unprovenLabel, clauses } = wording.draw;
-  if (!isByDrand) yield { id: "draw", label: unprovenLabel, clause: clauses.testBeacon, words: draw.words };
-
-  const { otherDraws = 0 } = draw;
-  if (otherDraws > 0 && !isSeenInTime)
-    yield { id: "drawAccount", reason: "otherDraws", ...words.caveats.otherDraws(otherDraws) };
-}
-
-function toCaveat(reason: "seenLate" | "unseen"): CertificateCaveat {
-  return { id: "drawAccount", reason, ...words.caveats[reason] };
-}
-
-function describeDeadline({ program }: LinkAnnouncement, deadline: number, { locale }: CertificateWording): string {
-  const times = new Intl.DateTimeFormat(locale, { dateStyle: "long", timeStyle: "short", timeZone: "UTC" });
-  const time = times.format(deadline * 1_000);
-  if (isDraw(program)) return words.publicBy.draw(time);
-  return words.publicBy[program.name === "stv" ? "count" : "other"](time);
+  const [own, linked = own] = [job.certificate, record?.certificate];
+  const { package: shown } = SHOWS.indexOf(getShows(linked)) > SHOWS.indexOf(job.shows) ? linked : own;
+  const { evidence, blocks } = own.evidence === undefined ? linked : own;
+  return await verify({ ...own, package: shown, evidence, blocks }, options, { ...opened, place, notBefore, seenAt });
 }

@@ -15,7 +15,7 @@ import { TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import { type CheckCertificateOptions, checkCertificate } from "./check-certificate.ts";
 import type { CertificateAccepts } from "./parse/accepts.ts";
 import { type Certificate, type CertificateShows, parseCertificate } from "./parse/certificate.ts";
-import { certificateWording } from "./verdict/wording.ts";
+import { certificateWording } from "./wording/wording.ts";
 
 const market = mockJobMarket();
 const example = await examplePackage(DRAW);

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { DRAW_LATER, drawNote, drawSource, type SeedSource } from "@quorate/programs/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Hex, numberToHex, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
+import { checkDraw, drawnByBlock } from "../jobs/draws/check-draw.ts";
 import { failWith, hangUp } from "../testing/fake-chain.ts";
 import {
   BY_BEACON,
@@ -16,7 +17,6 @@ import {
   SEED,
   SEED_TIME,
 } from "../testing/locked-draw.ts";
-import { checkDraw, drawnByBlock } from "./read/check-draw.ts";
 import { type VerifiedDraw, type VerifyDrawParameters, verifyDraw } from "./verify-draw.ts";
 
 const requester = testAddress(1);
@@ -135,14 +135,12 @@ for (const [what, changes, expected] of [
 }
 
 test("a script's seed may have any name, unless another setting could be taken for it or for a second one", async () => {
-  const check = (locked: readonly string[], seedName?: string): Promise<void> => {
+  const check = (locked: readonly string[]): Promise<void> => {
     const settings = [...locked, `luck=${SEED}`, `from=${noted}`];
     const parameters = { ...job, drawn: drawnByBlock(settings) ?? assert.fail(), draw: { ...LOCKED, settings } };
-    return checkDraw(createNoteChain({ input: writeNote(locked) }), { ...parameters, ...(seedName && { seedName }) });
+    return checkDraw(createNoteChain({ input: writeNote(locked) }), parameters);
   };
   await check(["a=1"]);
-  await check(["seed=1"], "luck");
 
-  await assertCode(check(["a=1"], "number"), "DRAW_REFUSED");
   for (const locked of [["seed=1"], ["a=1", "a=2"], ["a=1\nb=2"]]) await assertCode(check(locked), "DRAW_REFUSED");
 });

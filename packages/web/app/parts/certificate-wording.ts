@@ -17,11 +17,11 @@ export const wording: CertificateWording = {
   ...certificateWording,
   locale,
   readyProgram: nameProgram,
-  again: { ...certificateWording.again, unfinished: certificateWording.browserFault },
+  again: { ...certificateWording.again, unfinished: certificateWording.again.browserFault },
   caveats: {
     ...caveats,
-    providersUnknown: (known) => ({
-      ...caveats.providersUnknown(known),
+    providersUnknown: ({ known }) => ({
+      label: "providers unknown",
       clause:
         known === 0
           ? "none of the providers that agreed is on your trust list or a current founding provider"
@@ -30,7 +30,7 @@ export const wording: CertificateWording = {
         "Anyone can create provider accounts and give them any name. Providers that you don't know could be the requester's own, and could have agreed on anything. Founding providers that have since been replaced don't count as known.",
     }),
     knownDissent: {
-      ...caveats.knownDissent,
+      label: "trusted provider disagreed",
       clause: "a founding provider or one on your trust list gave a different answer",
       words: "The other providers outvoted it. Run the program again before you rely on the result.",
     },

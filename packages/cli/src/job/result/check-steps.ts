@@ -22,6 +22,7 @@ import { type OutOptions, saveFiles, saveResult } from "./save-result.ts";
 
 export type CheckOptions = OutOptions &
   RequirementOptions & {
+    readonly link?: string;
     readonly market?: string;
     readonly rpc?: readonly string[];
     readonly again?: boolean;

@@ -51,3 +51,17 @@ export async function readCommitment(
   };
   return (await read(quorumRead(client, ask, { agreement }))).value;
 }
+
+/** How many draws an account has locked. */
+export async function readDrawCount(client: PublicClient, account: Address): Promise<number> {
+  const ask = async (): Promise<bigint> => {
+    if ((await client.getCode({ address: DRAW_REGISTRY })) === undefined) return 0n;
+    return client.readContract({
+      address: DRAW_REGISTRY,
+      abi: drawRegistryAbi,
+      functionName: "drawCount",
+      args: [account],
+    });
+  };
+  return Number(await read(ask()));
+}

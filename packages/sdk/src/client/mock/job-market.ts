@@ -182,7 +182,7 @@ export function mockJobMarket(): MockJobMarket {
     }
   });
 
-  return {
+  const market: MockJobMarket = {
     accepts,
     requester: MARKET,
     providers: PROVIDERS,
@@ -230,4 +230,8 @@ export function mockJobMarket(): MockJobMarket {
       return encodeCertificate(certificate);
     },
   };
+
+  // The market itself can be passed as a check's options, which refuse any other member.
+  const hidden = { enumerable: false };
+  return Object.defineProperties(market, { requester: hidden, providers: hidden, listen: hidden, certificate: hidden });
 }

@@ -3,8 +3,8 @@ import { programOfHash } from "@quorate/programs";
 import type { Address } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { toFixedDraw } from "../../programs/to-fixed-draw.ts";
-import { checkDraw, drawnByBlock } from "../../verify/read/check-draw.ts";
 import { verifyDraw } from "../../verify/verify-draw.ts";
+import { checkDraw, drawnByBlock } from "./check-draw.ts";
 
 /**
  * Rejects a draw before anything is paid if its certificate would fail verification. Typed seeds and jobs that aren't

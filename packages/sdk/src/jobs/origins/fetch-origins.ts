@@ -20,9 +20,8 @@ import {
   parseJobRecipes,
 } from "../../chain/origins/recipe.ts";
 import type { Certificate } from "../../verify/parse/certificate.ts";
-import type { ChainTable } from "../../verify/read/check-holders.ts";
 import { describeTable, listChainCaveats } from "../../verify/verdict/describe-origins.ts";
-import { originWording as wording } from "../../verify/verdict/origin-wording.ts";
+import { originWording as wording } from "../../verify/wording/origins.ts";
 
 /** Options of {@link fetchOrigins}. */
 export type FetchOriginsOptions = OriginEndpoints & {
@@ -45,6 +44,14 @@ export type FetchedOrigin = {
 const MAX_TABLE_BYTES = 64 * 1_048_576;
 
 // Kept apart from the files, which callers may log or store: an endpoint's URL can hold an API key.
+/** A table that was read from a chain, and where. */
+type ChainTable = {
+  readonly origin: ChainOrigin;
+  readonly bytes: Uint8Array;
+  readonly isFromCreation: boolean;
+  readonly endpoints: OriginEndpoints;
+};
+
 const chainTables = new WeakMap<FetchedOrigin, ChainTable>();
 
 /** Finds where {@link fetchOrigins} read a file, so that a program's own checks can ask the same endpoints. */

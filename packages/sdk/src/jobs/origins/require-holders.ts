@@ -1,6 +1,8 @@
 import { FatalError } from "@quorate/core";
-import { findHoldersDoubt } from "../../verify/read/check-holders.ts";
-import { originWording as wording } from "../../verify/verdict/origin-wording.ts";
+import { listHoldersDoubts } from "../../verify/compare/holders.ts";
+import { readBalances } from "../../verify/read/read-origins.ts";
+import { describeHoldersDoubts } from "../../verify/verdict/describe-origins.ts";
+import { originWording as wording } from "../../verify/wording/origins.ts";
 import { type FetchedOrigin, findChainTable } from "./fetch-origins.ts";
 
 /**
@@ -19,13 +21,16 @@ export async function requireHolders(
   const table = findChainTable(fetched);
   if (table === undefined) return wording.notCompared("Pass the objects that fetchOrigins returned, not copies.");
 
-  const doubt = await findHoldersDoubt(table, args, wording);
-  if (doubt?.isContradicted) {
+  const doubts = listHoldersDoubts(table, args, await readBalances(table.origin, table.bytes, args, table.endpoints));
+  if (doubts.length === 0) return undefined;
+
+  const words = describeHoldersDoubts(doubts, wording);
+  if (doubts.some(({ code }) => code === "otherBalance")) {
     throw new FatalError(
       "ORIGIN_MISMATCH",
-      `The rewards wouldn't match what the token reports. ${doubt.words} Start the recipe at the token's creation. ` +
+      `The rewards wouldn't match what the token reports. ${words} Start the recipe at the token's creation. ` +
         "If its balances change without Transfer events, list the amounts yourself and use reward-root.",
     );
   }
-  return doubt && `Holders may be missing or wrong. ${doubt.words}`;
+  return `Holders may be missing or wrong. ${words}`;
 }

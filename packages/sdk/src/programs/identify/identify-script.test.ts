@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Manifest, utf8 } from "@quorate/core/internal";
 import { buildManifest, buildPackage, buildRequest, testDomain, testHash } from "@quorate/testkit";
-import { findUnmetRequirement } from "../../verify/parse/accepts.ts";
+import { findUnmetRequirement } from "../../verify/compare/program.ts";
 import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";
 import { type KnownInterpreter, knownInterpreters } from "./interpreters.ts";
 
@@ -78,11 +78,11 @@ test("a required program says why it's unmet, and only a rules hash excuses vari
   const find = (program: IdentifiedProgram, rules?: string) =>
     findUnmetRequirement(
       { ...testDomain, program: script.sha256, rules },
-      { ...testDomain, request: buildRequest(), program, pkg },
-    );
+      { ...testDomain, requester: buildRequest().requester, program, pkg, isWhole: true },
+    )?.code;
 
-  assert.match(`${find({ kind: "hidden" })}`, /doesn't show its program/);
-  assert.match(`${find({ kind: "unidentified", reason: "engine" })}`, /can't be identified/);
+  assert.match(`${find({ kind: "hidden" })}`, /programHidden/);
+  assert.match(`${find({ kind: "unidentified", reason: "engine" })}`, /programUnidentified/);
   assert.match(`${find(script)}`, /environment variables/);
   assert.equal(find(script, testHash(1)), undefined);
 });

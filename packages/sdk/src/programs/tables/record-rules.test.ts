@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { utf8, withDataNote } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { loadProgram } from "../../load/load-program.ts";
-import { describeLeftOut, describeRows } from "../../verify/verdict/describe-rows.ts";
-import { tableWording } from "../../verify/verdict/table-wording.ts";
+import { describeLeftOut, describeRows } from "../../verify/verdict/describe-tables.ts";
+import { tableWording } from "../../verify/wording/tables.ts";
 import { identifyProgram } from "../identify/identify-program.ts";
 import { addTableRules } from "../rules/hash-rules.ts";
 import { findTableCoverage } from "../rules/table-rules.ts";
@@ -101,10 +101,9 @@ test("a value is only announced for its own column", () => {
 });
 
 test("lists up to 200 left-out values, and no reasons if there are none", () => {
-  const isCut = (length: number) =>
-    describeLeftOut(withFiltered(Array(length).fill("x")), tableWording.leftOut).endsWith("…");
+  const isCut = (length: number) => describeLeftOut(withFiltered(Array(length).fill("x")), tableWording).endsWith("…");
   assert.deepEqual([isCut(200), isCut(201)], [false, true]);
-  assert.equal(describeRows(toClaim({}), tableWording.leftOut), "2 in the file: 2 counted + 0 left out");
+  assert.equal(describeRows(toClaim({}), tableWording), "2 in the file: 2 counted + 0 left out");
 });
 
 /** `|` stands for a line end. */

@@ -2,14 +2,13 @@
 // a column changes who wins, so a link has to.
 import { nameKey, settingsOf } from "@quorate/programs/internal";
 import type { TableMapping } from "@quorate/tables/internal";
-import type { IdentifiedJob } from "../../programs/rules/coverage.ts";
+import { getReadyProgram, type IdentifiedJob, listDecidingSettings } from "../../programs/rules/coverage.ts";
 import { readChoices } from "../../programs/rules/table-rules.ts";
 import { listOptionalColumns } from "../../programs/tables/optional-columns.ts";
-import { readTableRecord } from "../../programs/tables/record.ts";
+import { normalizeChoices, readTableRecord } from "../../programs/tables/record.ts";
 import type { LinkAnnouncement } from "../parse/announcement.ts";
-import { linkWording } from "../verdict/link-wording.ts";
-import { type TableWording, tableWording } from "../verdict/table-wording.ts";
-import type { CertificateCaveat } from "./caveats.ts";
+import type { ComparedRules } from "./rules.ts";
+import type { ComparedTables } from "./tables.ts";
 
 /** How a job's optional columns compare with its link's. */
 export type ComparedColumns = {
@@ -48,20 +47,24 @@ export async function compareColumns(
   return { differing: optional.filter((name) => isRead(name) !== hasRole(mapping?.columns, name)), isInDoubt };
 }
 
-/** Adds what a reader has to know about the columns. */
-export function withColumnCaveats(
-  caveats: readonly CertificateCaveat[],
-  { differing, isInDoubt }: ComparedColumns,
-  { caveats: { tableUnsafe } }: TableWording = tableWording,
-): readonly CertificateCaveat[] {
-  const all = [...caveats];
-  if (isInDoubt && !caveats.some(({ reason }) => reason === "tableUnsafe"))
-    all.push({ id: "typedChoice", reason: "tableUnsafe", ...tableUnsafe });
-  if (differing.length > 0)
-    all.push({ id: "typedChoice", reason: "otherColumns", ...linkWording.caveats.otherColumns(differing.join(", ")) });
-  return all;
-}
-
 function hasRole(columns: TableMapping["columns"] | undefined, name: string): boolean {
   return Boolean(columns?.[name]);
+}
+
+/** The columns that give rows more weight. */
+const WEIGHTS = ["tickets", "ballots"];
+
+/** The weights that a job read although the required hash is the same without them. */
+export function listUnhashedWeights(
+  { tableCoverage, job }: ComparedRules,
+  { tables }: ComparedTables,
+): readonly string[] {
+  if (tableCoverage === undefined || job?.program.kind !== "ready") return [];
+
+  const { columns: hashed } = normalizeChoices(tableCoverage.announced) as Partial<TableMapping>;
+  const settings = new Map(listDecidingSettings(getReadyProgram(job), settingsOf(job.program.args)));
+  if (settings.has("weighted-ballots")) return [];
+
+  const isRead = (name: string): boolean => tables.some(({ choices }) => hasRole(choices.columns, name));
+  return WEIGHTS.filter((name) => isRead(name) && !hasRole(hashed, name));
 }

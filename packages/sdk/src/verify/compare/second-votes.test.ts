@@ -7,8 +7,10 @@ import { loadProgram } from "../../load/load-program.ts";
 import { identifyProgram } from "../../programs/identify/identify-program.ts";
 import type { IdentifiedJob } from "../../programs/rules/coverage.ts";
 import { readChoices } from "../../programs/rules/table-rules.ts";
-import { tableWording } from "../verdict/table-wording.ts";
-import { checkTables } from "./check-tables.ts";
+import { isFailure } from "../findings.ts";
+import { listTableFacts } from "../verdict/describe-tables.ts";
+import { tableWording } from "../wording/tables.ts";
+import { compareTables } from "./tables.ts";
 
 const VOTES = "At,Email,1\n1,a,Ada\n2,a,Bo\n3,b,Ada\n3,b,Bo\n4,c,Ada\n";
 const VOTERS = { unique: "Email", time: "At" };
@@ -23,16 +25,17 @@ function loadCount(text: string, changes: Partial<TableMapping>): Promise<Packag
 async function check(pkg: Package, table?: string) {
   const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
   const coverage = { announced: readChoices(job).choices, isComplete: true };
-  const found = await checkTables({
+  const found = await compareTables({
     job,
     published: table === undefined ? undefined : utf8(table),
     coverage,
-    wording: tableWording,
   });
-  if (typeof found === "string") return { refusal: found };
+  if (isFailure(found)) return { refusal: found.code };
 
-  const facts = Object.fromEntries(found.facts.map(({ id, text }) => [id, text]));
-  return { facts, caveats: found.caveats.map(({ reason }) => reason) };
+  const facts = Object.fromEntries(
+    found.tables.flatMap((one) => listTableFacts(one, tableWording)).map(({ id, text }) => [id, text]),
+  );
+  return { facts, caveats: found.doubts };
 }
 
 test("second votes are the organizer's claim, until the original table bears it out", async () => {
@@ -48,7 +51,7 @@ test("a count can't misstate how many ballots were void or counted", async () =>
   const pkg = await loadCount(VOTES, VOTERS);
   const alter = (from: string, to: string) => withDataNote(pkg, readDataNote(pkg)?.replaceAll(from, to));
 
-  assert.match((await check(alter('"voided":2', '"voided":0'), VOTES)).refusal ?? "", /number of second votes/);
+  assert.match((await check(alter('"voided":2', '"voided":0'), VOTES)).refusal ?? "", /otherSecondVotes/);
   assert.deepEqual(
     [(await check(pkg)).caveats, (await check(alter('"rows":2', '"rows":3'))).caveats],
     [[], ["tableUnsafe"]],

@@ -15,14 +15,16 @@ import {
 } from "../../programs/tables/record.ts";
 import { buildJob } from "../../testing/identified-job.ts";
 import { TOKEN, TRANSFER } from "../../testing/origin-chain.ts";
-import { tableWording as wording } from "../verdict/table-wording.ts";
-import { checkTables, revealFilters, type TableFindings } from "./check-tables.ts";
+import { isFailure } from "../findings.ts";
+import { listTableFacts } from "../verdict/describe-tables.ts";
+import { tableWording } from "../wording/tables.ts";
+import { type ComparedTables, compareTables, revealFilters } from "./tables.ts";
 
 const DATA = "group,amount\nA,1\n";
 const ORIGINAL = "group,amount,Status\nA,1,Paid\nB,2,Void\n";
 const SPARE = "group,amount,Net\nA,120,100\n";
 const UNSAFE = "group,amount,token\nA,2,ETH\nA,500,USDC\n";
-const { differs, untrue, unrecorded } = wording.unmet;
+const [differs, untrue, unrecorded] = ["otherTable", "tableUntrue", "tableUnrecorded"];
 
 const hash = (text: string): string => sha256(utf8(text)).slice(2);
 const columns = { group: "group", amount: "amount" };
@@ -39,7 +41,7 @@ type Case = {
 
 const totals = (text = DATA, changes = {}): IdentifiedJob => buildJob("totals@1.2", { "t.csv": text }, changes);
 
-function check({ job = totals(), claim, published, coverage }: Case): ReturnType<typeof checkTables> {
+function check({ job = totals(), claim, published, coverage }: Case): ReturnType<typeof compareTables> {
   const plain = {
     file: "t.csv",
     original: hash(ORIGINAL),
@@ -49,14 +51,13 @@ function check({ job = totals(), claim, published, coverage }: Case): ReturnType
     leftOut: 0,
   };
   const note = claim && JSON.stringify({ version: 2, options: {}, tables: [{ ...plain, ...claim }] });
-  return checkTables({
+  return compareTables({
     job: { ...job, ...(note && withDataNote(job, note)) },
     published: published === undefined ? undefined : utf8(published),
     coverage: coverage && {
       announced: { ...claim?.choices, ...(coverage === "allButSkips" && { skipHashes: undefined }) },
       isComplete: true,
     },
-    wording,
   });
 }
 
@@ -95,7 +96,7 @@ const cases: readonly (readonly [string, Case, string])[] = [
   ["the original that the note names", { claim: filtered, published: ORIGINAL, coverage: "all" }, ""],
   ["an original with another amount", { claim: filtered, published: ORIGINAL.replace("1", "3") }, differs],
   ["an original that no note explains", { published: ORIGINAL }, unrecorded],
-  ["the job's copy as the original", { claim: filtered, published: DATA }, wording.leftOut.ownCopy],
+  ["the job's copy as the original", { claim: filtered, published: DATA }, "ownCopy"],
   ["unsafe data that is sent as it is", { job: totals(UNSAFE), published: UNSAFE }, "tableUnsafe"],
   ["a note that is untrue of the data itself", { claim: { ...filtered, original: hash(DATA) } }, untrue],
   ["that note, with the same file", { claim: { ...filtered, original: hash(DATA) }, published: DATA }, differs],
@@ -112,8 +113,8 @@ const cases: readonly (readonly [string, Case, string])[] = [
     { claim: filtered, published: ORIGINAL, coverage: "allButSkips" },
     "tableRows",
   ],
-  ["a private filter on a column that is read", pickRows(DATA, summed, { AMOUNT: 2 }), "tableRows"],
-  ["a private filter on one that is ignored", pickRows(COUNT, counted, { amount: 2 }), "tableRows"],
+  ["a private filter on a column that is read", pickRows(DATA, summed, { AMOUNT: 2 }), "privateFilter"],
+  ["a private filter on one that is ignored", pickRows(COUNT, counted, { amount: 2 }), "privateFilter"],
   [
     "a private filter that hides a missing role",
     pickRows(COUNT, { ...counted, ignore: ["Status"] }, { amount: 2 }),
@@ -141,22 +142,24 @@ const cases: readonly (readonly [string, Case, string])[] = [
 for (const [what, given, expected] of cases) {
   test(`the refusal or caveats for ${what}`, async () => {
     const found = await check(given);
-    assert.equal(typeof found === "string" ? found : found.caveats.map(({ reason }) => reason).join(), expected);
+    assert.equal(isFailure(found) ? found.code : found.doubts.join(), expected);
   });
 }
 
 test("an original counts as compared only if it was read, and nothing else is claimed", async () => {
-  for (const [given, original, met] of [
-    [{ claim: {} }, wording.original(hash(ORIGINAL), false), []],
-    [{ claim: { original: NO_ORIGINAL } }, wording.withheld.original, []],
-    [{ claim: {}, published: DATA }, `${wording.original(hash(DATA), true)} ${wording.otherFile}`, [wording.met]],
-    [{ claim: { original: hash(DATA) } }, wording.original(hash(DATA), true), []],
-    [{ published: DATA }, wording.original(hash(DATA), true), [wording.met]],
+  const { stated, compared, withheld, otherFile } = tableWording.original;
+  for (const [given, original] of [
+    [{ claim: {} }, stated(hash(ORIGINAL))],
+    [{ claim: { original: NO_ORIGINAL } }, withheld],
+    [{ claim: {}, published: DATA }, `${compared(hash(DATA))} ${otherFile}`],
+    [{ claim: { original: hash(DATA) } }, compared(hash(DATA))],
+    [{ published: DATA }, compared(hash(DATA))],
   ] as const) {
-    const found = (await check(given)) as TableFindings;
-    assert.deepEqual([found.facts[0]?.text, found.met], [original, met]);
+    const { tables } = (await check(given)) as ComparedTables;
+    const facts = tables.flatMap((table) => listTableFacts(table, tableWording));
+    assert.equal(facts[0]?.text, original);
     assert.deepEqual(
-      found.facts.map(({ id }) => id),
+      facts.map(({ id }) => id),
       ["tableOriginal", "tableColumns", "tableRows"],
     );
   }
@@ -165,8 +168,8 @@ test("an original counts as compared only if it was read, and nothing else is cl
 test("a reader's table is compared with the main table, and not with one that a setting names", async () => {
   const list = (amount: number): string => `address,amount\n${testAddress(1)},${amount}\n`;
   const job = buildJob("reward-root", { "t.csv": list(2), "old.csv": list(1) }, { args: ["previous=old.csv"] });
-  assert.deepEqual(Object(await check({ job, published: list(2) })).met, [wording.met]);
-  assert.equal(await check({ job, published: list(1) }), unrecorded);
+  assert.ok(!isFailure(await check({ job, published: list(2) })));
+  assert.partialDeepStrictEqual(await check({ job, published: list(1) }), { code: unrecorded });
 });
 
 test("only the main table's own private filters get their values from the reader's table", async () => {

@@ -1,10 +1,7 @@
-import { FatalError, type MarketDomain, type Package, type Request } from "@quorate/core";
+import { checkArguments, FatalError, type MarketDomain, type OptionNames } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { type Address, isAddress } from "viem";
-import type { OriginRecipe } from "../../chain/origins/recipe.ts";
-import { listOwnVariables } from "../../chain/origins/variables.ts";
-import type { IdentifiedProgram } from "../../programs/identify/identify-program.ts";
-import { type CertificateProvider, getAgreeingProviders } from "../read/read-settlement.ts";
+import { type OriginRecipe, parseOriginRecipe } from "../../chain/origins/recipe.ts";
 import { parseNotBefore } from "./not-before.ts";
 
 /** What a reader requires of a certificate. A requirement that can't be checked is never met. */
@@ -36,33 +33,45 @@ export type CertificateAccepts = MarketDomain & {
   readonly origins?: readonly OriginRecipe[] | undefined;
 };
 
-/** The one unmet requirement that another certificate of the same job could meet. */
-export const PROGRAM_HIDDEN = "It doesn't show its program, so it can't prove the one that you require.";
-
 const HASH = /^(?:0x)?([0-9a-f]{64})$/i;
 
-/** A requirement under one of these names would be ignored, and anything accepted. */
-const MISSPELLINGS = {
-  programs: "program",
-  requesters: "requester",
-  provider: "providers",
-  rulesHash: "rules",
-  arg: "args",
-} as const;
+const ACCEPTS: OptionNames<CertificateAccepts> = {
+  chainId: true,
+  market: true,
+  rules: true,
+  program: true,
+  settings: true,
+  args: true,
+  table: true,
+  engine: true,
+  requester: true,
+  draw: true,
+  notBefore: true,
+  providers: true,
+  origins: true,
+};
 
 /**
  * Validates the reader's own options, so that a mistake there isn't blamed on the certificate or the chain. They may
  * come from untyped JavaScript or an HTML attribute.
  *
+ * @param names The call's options.
  * @throws FatalError `ACCEPTS_INVALID`.
  */
-export function validateOptions(options: {
-  readonly accepts: CertificateAccepts;
-  readonly rpc?: readonly string[] | undefined;
-  readonly originRpc?: unknown;
-  readonly knownProviders?: readonly Address[] | undefined;
-}): void {
-  const { accepts, rpc = [], originRpc = [], knownProviders = [] } = options ?? {};
+export function validateOptions(
+  call: string,
+  names: object,
+  options: {
+    readonly accepts: CertificateAccepts;
+    readonly rpc?: readonly string[] | undefined;
+    readonly originRpc?: unknown;
+    readonly again?: unknown;
+    readonly knownProviders?: readonly Address[] | undefined;
+  },
+): void {
+  checkArguments(call, { options: [options, names], accepts: [options?.accepts, ACCEPTS] }, "ACCEPTS_INVALID");
+
+  const { accepts, again, rpc = [], originRpc = [], knownProviders = [] } = options ?? {};
   const refuse = (why: string): never => {
     throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${why}.`);
   };
@@ -77,6 +86,7 @@ export function validateOptions(options: {
   if (typeof originRpc !== "function" && !(Array.isArray(originRpc) && originRpc.every(isUrl)))
     refuse("originRpc isn't a list of URLs");
   if (!isAccounts(knownProviders)) refuse("knownProviders isn't a list of addresses");
+  if (!["undefined", "boolean", "function"].includes(typeof again)) refuse("again is neither a boolean nor a runner");
 
   const { rules, settings, args, engine, notBefore } = accepts;
   const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === "string");
@@ -101,74 +111,17 @@ export function validateOptions(options: {
     refuse("providers isn't a list of addresses");
   if (origins !== undefined && !(Array.isArray(origins) && origins.length > 0))
     refuse("origins isn't a list of recipes");
-
-  if (typeof Reflect.get(accepts, "origin") === "object") refuse("write origins, not origin");
-  for (const name of ["origins", "rules", "settings", "args", "engine", "notBefore", "table"]) {
-    if (Reflect.get(options, name) !== undefined) refuse(`${name} belongs inside accepts`);
-  }
-
-  // Callers pass objects with other members too, such as a wallet's `provider`.
-  const has = (object: object, name: string): boolean =>
-    [Reflect.get(object, name)].flat().some((value) => typeof value === "string");
-  for (const [wrong, right] of Object.entries(MISSPELLINGS)) {
-    if (has(accepts, wrong)) refuse(`write ${right}, not ${wrong}`);
-  }
-  for (const name of ["program", "draw"]) if (has(options, name)) refuse(`${name} belongs inside accepts`);
 }
 
 /**
- * Checks the requirements that don't need the chain.
+ * Parses the recipes that a reader requires.
  *
- * @returns Why the certificate isn't accepted, or undefined if it meets them.
+ * @throws FatalError `ACCEPTS_INVALID`.
  */
-export function findUnmetRequirement(
-  accepts: CertificateAccepts,
-  job: MarketDomain & {
-    readonly request: Request;
-    readonly program: IdentifiedProgram;
-    readonly pkg?: Package | undefined;
-  },
-): string | undefined {
-  const { chainId, market, request, program, pkg } = job;
-  if (chainId !== accepts.chainId || market.toLowerCase() !== accepts.market.toLowerCase())
-    return `It's from market ${market} on chain ${chainId}, which isn't the one you trust.`;
-  if (accepts.requester !== undefined && request.requester.toLowerCase() !== accepts.requester.toLowerCase())
-    return `The job was requested by ${request.requester}, not by the account that you require.`;
-
-  if (accepts.program === undefined) return undefined;
-  if (program.kind === "hidden") return PROGRAM_HIDDEN;
-  if (program.kind === "unidentified")
-    return "Its program can't be identified, so it can't prove the one that you require.";
-
-  const names = program.kind === "ready" ? [program.name, `${program.name}@${program.version}`] : [];
-  const hasName = names.includes(accepts.program);
-  const hasHash = HASH.exec(accepts.program)?.[1]?.toLowerCase() === program.sha256;
-  if (!hasName && !hasHash) return "The job ran another program than the one that you require.";
-
-  // A rules hash covers the environment and all other code.
-  if (program.kind === "ready" || accepts.rules !== undefined) return undefined;
-  if (listOwnVariables(pkg?.manifest).length > 0)
-    return "The job has the program that you require, but also environment variables that could change it.";
-  if (program.loadsModules && (program.mayHaveHiddenFiles || program.otherCode.length > 0))
-    return (
-      "The job has the program that you require, " +
-      "but files that are hidden or could be code can replace its modules."
-    );
-  return undefined;
-}
-
-/**
- * Checks `accepts.providers`.
- *
- * @returns Why the certificate isn't accepted, or undefined if enough of them agreed.
- */
-export function findUnmetProviders(
-  required: readonly Address[],
-  providers: readonly CertificateProvider[],
-  quorum: number,
-): string | undefined {
-  const listed = new Set(required.map((address) => address.toLowerCase()));
-  const { length } = getAgreeingProviders(providers).filter(({ provider }) => listed.has(provider.toLowerCase()));
-  if (length >= quorum) return undefined;
-  return `${length} of the providers that you require gave this result, and the job's quorum is ${quorum}.`;
+export function parseRequiredOrigins({ origins }: CertificateAccepts): readonly OriginRecipe[] | undefined {
+  try {
+    return origins?.map(parseOriginRecipe);
+  } catch (cause) {
+    throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed. ${(cause as Error).message}`, { cause });
+  }
 }

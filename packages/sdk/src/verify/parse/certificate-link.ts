@@ -1,4 +1,8 @@
 import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core/internal";
+import { listPastedParts } from "./pasted-link.ts";
+
+/** What precedes a certificate in a link. */
+export const ROUTE = "#/certificate/";
 
 /** The prefix of links since version 2. */
 const PREFIX = "2";
@@ -32,11 +36,22 @@ export function packLink(json: unknown, version: number): string {
 }
 
 /**
- * Reverses {@link packLink}. The input is untrusted.
+ * Reverses {@link packLink}, for a link in an untrusted text.
  *
  * @throws Error when it isn't packed JSON.
  */
-export function unpackLink(part: string): unknown {
+export function unpackPastedLink(text: string): unknown {
+  for (const part of listPastedParts(text, ROUTE)[0] ?? []) {
+    try {
+      return unpackLink(part);
+    } catch {
+      // It's cut off, or has the first word of the next line.
+    }
+  }
+  throw new Error("The text has no whole link.");
+}
+
+function unpackLink(part: string): unknown {
   if (!part.startsWith(`${PREFIX}.`)) return fromLinkPart(part);
   return unpackContents(fromLinkPart(part.slice(PREFIX.length), DICTIONARY));
 }

@@ -14,7 +14,10 @@ import type { Hex } from "viem";
 import * as z from "zod";
 import { blocksSchema, type CertificateEvidence, evidenceSchema } from "../../chain/evidence/evidence.ts";
 import { addressSchema, hexSchema } from "../../common/schemas.ts";
-import { packLink, unpackLink } from "./certificate-link.ts";
+import type { Coded, MalformedData } from "../findings.ts";
+import { malformedWording } from "../wording/malformed.ts";
+import { getText } from "../wording/texts.ts";
+import { packLink, ROUTE, unpackPastedLink } from "./certificate-link.ts";
 
 /**
  * Evidence of a job's accepted result, which anyone can check against the chain without the requester's keys or relays.
@@ -175,52 +178,62 @@ export function certificateLinkPart(certificate: Certificate): string {
  * @throws FatalError `CERTIFICATE_INVALID`, which names the invalid fields.
  */
 export function parseCertificate(text: string): Certificate {
+  const read = readCertificate(text);
+  if ("code" in read) throw invalid(read);
+  return read;
+}
+
+/** Like {@link parseCertificate}, but returns what is wrong. */
+export function readCertificate(text: string): Certificate | Coded<MalformedData> {
   let json: unknown;
   const trimmed = text.trim();
-  if (trimmed.startsWith("<")) throw invalid("it is a web page, so its address may be wrong");
+  if (trimmed.startsWith("<")) return { code: "webPage" };
 
   try {
-    const [, part] = /#\/certificate\/(\S+)\s*$/.exec(trimmed) ?? [];
-    json = part === undefined ? JSON.parse(trimmed) : unpackLink(part);
+    const isFile = trimmed.startsWith("{") || !trimmed.includes(ROUTE);
+    json = isFile ? JSON.parse(trimmed) : unpackPastedLink(trimmed);
   } catch {
-    throw invalid("it isn't a certificate file or a link to one");
+    return { code: "notJson" };
   }
 
   const { type, version } = (json ?? {}) as { readonly type?: unknown; readonly version?: unknown };
-  if (type !== "quorate-certificate") throw invalid("it is something else");
-  if (version !== 1 && version !== 2 && version !== 3)
-    throw invalid("this program doesn't know its version. Update, and try again");
+  if (type !== "quorate-certificate") return { code: "otherType" };
+  if (version !== 1 && version !== 2 && version !== 3) return { code: "newerVersion" };
 
   const parsed = certificateSchema.safeParse(json);
-  if (!parsed.success) throw invalid(listInvalidFields(parsed.error));
+  if (!parsed.success) return listInvalidFields(parsed.error);
   const { type: _type, ...fields } = parsed.data;
   const certificate: Certificate = { ...fields, version: 1 };
-  if (version < 3 && certificate.evidence !== undefined) throw invalid(`version ${version} has no evidence`);
-  if (version < formatVersion(certificate)) throw invalid("version 1 has neither a title nor a program by hash");
+  if (version < formatVersion(certificate)) return { code: "tooNewForVersion" };
 
   try {
     checkRequest(certificate.request, ANY_WINDOW);
-  } catch (cause) {
-    if (!isQuorateError(cause)) throw cause;
-    throw invalid("no job can have this request", cause);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    return { code: "impossibleRequest", detail: error.message };
   }
   return certificate;
 }
 
-/** Only lists known field names, because an attacker can put any text in an unknown one. */
-function listInvalidFields({ issues }: z.core.$ZodError): string {
-  const fields = issues.map(({ code, path }) =>
-    code === "unrecognized_keys"
-      ? "an unknown field"
-      : path
-          .map(String)
-          .join(".")
-          .replace(/(?<=shared)\..*/s, ""),
-  );
-  return [...new Set(fields)].join(", ");
+/** How much of its job a certificate shows. */
+export function getShows({ package: shown }: Certificate): CertificateShows {
+  if (shown === undefined) return "result";
+  return "parts" in shown ? "program" : "everything";
 }
 
-function invalid(what: string, cause?: Error): FatalError {
-  const reason = cause === undefined ? "" : ` ${cause.message}`;
-  return new FatalError("CERTIFICATE_INVALID", `This isn't a certificate of a result: ${what}.${reason}`);
+/** Only lists known field names, because an attacker can put any text in an unknown one. */
+function listInvalidFields({ issues }: z.core.$ZodError): Coded<MalformedData> {
+  const fields = issues
+    .filter(({ code }) => code !== "unrecognized_keys")
+    .map(({ path }) =>
+      path
+        .map(String)
+        .join(".")
+        .replace(/(?<=shared)\..*/s, ""),
+    );
+  return { code: "invalidFields", fields: [...new Set(fields)] };
+}
+
+function invalid(finding: Coded<MalformedData>): FatalError {
+  return new FatalError("CERTIFICATE_INVALID", getText(malformedWording, finding));
 }

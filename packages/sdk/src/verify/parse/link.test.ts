@@ -139,3 +139,22 @@ test("readers get every rule that was announced", () => {
 
   assert.deepEqual(roundTrip(announcement), announcement);
 });
+
+test("finds a pasted link among words, line breaks, quote marks and tracking parameters", () => {
+  const made = { hash: `0x${"ab".repeat(32)}`, key: generateLinkKey(Uint8Array.of(1)) } as const;
+  const link = formatLink("https://market.example", made);
+
+  for (const text of [
+    `Our election: ${link} Please check it.`,
+    `${link}?utm_source=mail&x=1`,
+    link.replace("/#", "/?utm_source=mail#"),
+    `<${link.slice(0, 50)}\r\n${link.slice(50)}>`,
+    `> See ${link.slice(0, 26)}\n> ${link.slice(26, 60)}\n> ${link.slice(60)}\nThanks\nAda`,
+    `${link}\n\n${link}`,
+  ])
+    assert.deepEqual([isLink(text), parseLink(text)], [true, made], text);
+
+  const other = formatLink("https://market.example", { ...made, hash: `0x${"cd".repeat(32)}` });
+  assert.throws(() => parseLink(`${link} or ${other}`), /several links/);
+  assert.throws(() => parseLink(`${link}x`), { code: "LINK_INVALID" });
+});

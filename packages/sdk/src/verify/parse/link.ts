@@ -1,6 +1,7 @@
 // A link is the hash of an encrypted block, and its key. See docs/protocol/keys.md (Links).
 import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core/internal";
 import { type Hex, hexToBytes, keccak256 } from "viem";
+import { listPastedParts } from "./pasted-link.ts";
 
 /** What a short link holds. */
 export type Link = {
@@ -37,21 +38,23 @@ export function formatLink(app: string, link: Link): string {
   return new URL(`${ROUTE}${formatLinkPart(link)}`, app).href;
 }
 
-/** Whether a text is meant as an announcement's link, even if it's cut off. */
+/** Whether a text is meant as an announcement's link, even if it's cut off. A file can quote one. */
 export function isLink(text: string): boolean {
-  return /^[^\s"{]*#\/link\/\S*$/.test(text.trim());
+  return !text.trimStart().startsWith("{") && listPastedParts(text, ROUTE).length > 0;
 }
 
 /**
- * Parses a link, or its last 64 characters. Its host is ignored: only the reader's own servers are asked.
+ * Finds the link in a text, or parses a link's last 64 characters. Its host is ignored: only the reader's own servers
+ * are asked.
  *
  * @throws FatalError `LINK_INVALID`
  */
 export function parseLink(text: string): Link {
-  // A link that was copied from a sentence may end with its punctuation.
-  const part = (text.split(ROUTE).at(-1) ?? "").trim().replace(/[.,;:!?)\]>'"]{1,3}$/, "");
-  if (!PART.test(part))
+  const links = listPastedParts(isLink(text) ? text : ROUTE + text.trim(), ROUTE);
+  const [part, ...others] = new Set(links.flat().filter((each) => PART.test(each)));
+  if (part === undefined)
     throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
+  if (others.length > 0) throw new FatalError("LINK_INVALID", "This text has several links. Paste only one.");
 
   const bytes = fromBase64Url(part);
   return { hash: hex(bytes.subarray(0, HASH_BYTES)), key: hex(bytes.subarray(HASH_BYTES)) };

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress, testHash } from "@quorate/testkit";
 import { mockJobMarket } from "../../client/mock/index.ts";
-import { checkCertificate } from "../check-certificate.ts";
+import { CHECK_OPTIONS, checkCertificate } from "../check-certificate.ts";
 import { validateOptions } from "./accepts.ts";
-import { encodeCertificate, parseCertificate, parseCertificateTitle } from "./certificate.ts";
+import { certificateLinkPart, encodeCertificate, parseCertificate, parseCertificateTitle } from "./certificate.ts";
 
 const market = mockJobMarket();
 const json = JSON.parse(market.certificate("42\n"));
@@ -13,11 +13,11 @@ const [account, url] = [testAddress(1), "https://rpc.example"];
 test("a certificate with one thing wrong says which", () => {
   for (const [change, reason] of [
     [{ type: "receipt" }, /something else\.$/],
-    [{ version: 4 }, /doesn't know its version/],
-    [{ title: "Totals" }, /version 1 has neither/],
+    [{ version: 4 }, /doesn't know the certificate's version/],
+    [{ title: "Totals" }, /fields that its version doesn't have/],
     [{ chainId: 0 }, /: chainId\.$/],
-    [{ Accepted: true }, /: an unknown field\.$/],
-    [{ request: { ...json.request, quorum: 1 } }, /no job can have this request\. .*quorum/i],
+    [{ Accepted: true }, /an unknown field\.$/],
+    [{ request: { ...json.request, quorum: 1 } }, /No job can have its request/],
   ] as const)
     assert.throws(() => parseCertificate(JSON.stringify({ ...json, ...change })), reason);
 
@@ -51,8 +51,8 @@ const REQUIREMENTS: Readonly<Record<string, readonly unknown[]>> = {
   draw: ["May raffle", true],
   providers: [[account], [], [account, "me"]],
   origins: [[{}], [], "events"],
-  origin: [url, {}],
-  provider: [{}, account],
+  origin: [undefined, {}],
+  provider: [undefined, account],
 };
 const OPTIONS: typeof REQUIREMENTS = {
   rpc: [[url], url, [url, "wss://rpc.example"], ["https://"], [[url]]],
@@ -66,7 +66,7 @@ test("each malformed or misplaced option is named", () => {
   const pickValid = (table: typeof OPTIONS) =>
     Object.fromEntries(Object.entries(table).map(([name, [valid]]) => [name, valid]));
   const validate = (accepts: object, options: object): void =>
-    validateOptions({
+    validateOptions("check", CHECK_OPTIONS, {
       ...pickValid(OPTIONS),
       ...options,
       accepts: { ...pickValid(REQUIREMENTS), ...accepts } as never,
@@ -79,4 +79,13 @@ test("each malformed or misplaced option is named", () => {
   for (const [name, [, ...wrong]] of Object.entries(OPTIONS))
     for (const value of wrong) assert.throws(() => validate({}, { [name]: value }), naming(name));
   assert.throws(() => validate({ notBefore: "May" }, {}), naming("announcement"));
+});
+
+test("finds a certificate's link in a pasted email", () => {
+  const certificate = parseCertificate(market.certificate("42\n", { title: "Totals" }));
+  const link = `https://market.example/#/certificate/${certificateLinkPart(certificate)}`;
+  const wrapped = link.replaceAll(/.{72}/g, "$&\r\n> ");
+
+  for (const text of [`See ${link}.`, `${link}?utm_source=mail`, `> ${wrapped}\nThanks`])
+    assert.deepEqual(parseCertificate(text), certificate);
 });

@@ -7,23 +7,22 @@ import { concat, keccak256, sha256, stringToHex } from "viem";
 import { mockJobMarket } from "../../client/mock/index.ts";
 import { makePackage, type PreparedPackage } from "../../programs/make-package.ts";
 import { examplePackage } from "../../testing/example-package.ts";
-import { certificateWording } from "../verdict/wording.ts";
+import { isFailure } from "../findings.ts";
 import { type Certificate, type CertificateShows, parseCertificate, type ShownPackage } from "./certificate.ts";
 import { openShown } from "./open-shown.ts";
 
-const { foreignFiles, noProgram, newerProgram } = certificateWording.reasons;
+const [foreignFiles, noProgram, newerProgram] = ["foreignFiles", "noProgram", "newerProgram"];
 const market = mockJobMarket();
 const example = await examplePackage(findProgram("totals") as Program);
 const ready = makePackage(example);
 const manifest = buildManifest({ engine: example.manifest.engine });
 const script = makePackage({ manifest, files: { "main.js": "print(1)", "lib.js": "print(3)" }, shared: ["lib.js"] });
 
-function open(prepared: PreparedPackage, shows: CertificateShows, changes: object = {}): ReturnType<typeof openShown> {
+async function open(prepared: PreparedPackage, shows: CertificateShows, changes: object = {}) {
   const certificate = parseCertificate(market.certificate("", { prepared, shows }));
-  return openShown(
-    { ...certificate, package: { ...certificate.package, ...changes } as ShownPackage },
-    certificateWording,
-  );
+  const opened = await openShown({ ...certificate, package: { ...certificate.package, ...changes } as ShownPackage });
+  if (isFailure(opened)) throw new Error(opened.code);
+  return opened;
 }
 
 function showOnly({ packageKey, package: pkg }: PreparedPackage, names: string[]): object {
@@ -90,5 +89,5 @@ test("refuses an empty shared file even if the manifest has its CID, since no pr
 
   const shown: ShownPackage = { hashes, parts: [{ index: 0, salt, name: "", bytes }], shared: { "main.js": empty } };
   const certificate = { request: buildRequest({ contentHash }), package: shown } as Certificate;
-  await assert.rejects(openShown(certificate, certificateWording), { message: foreignFiles });
+  assert.partialDeepStrictEqual(await openShown(certificate), { code: foreignFiles });
 });

@@ -1,7 +1,6 @@
 import {
   decodePackage,
   encodePackage,
-  FatalError,
   openContent,
   openDataNote,
   openParts,
@@ -15,37 +14,36 @@ import {
 import { programOfHash } from "@quorate/programs";
 import { hexToBytes } from "viem";
 import { identifyProgram } from "../../programs/identify/identify-program.ts";
-import type { CertificateWording } from "../verdict/wording.ts";
+import { type Failure, isFailure, refused } from "../findings.ts";
 import type { Certificate, ShownPackage } from "./certificate.ts";
+
+const FOREIGN = refused({ code: "foreignFiles" });
 
 /**
  * Verifies the program and data that a certificate shows against its request.
  *
  * @returns The files shown, or undefined if it only shows the result.
- * @throws FatalError saying what doesn't belong to the job.
+ * @throws FatalError if they're malformed.
  */
-export async function openShown(
-  { request, package: given }: Certificate,
-  wording: CertificateWording,
-): Promise<Package | undefined> {
+export async function openShown({ request, package: given }: Certificate): Promise<Package | Failure | undefined> {
   if (given === undefined) return undefined;
 
-  const shown = await restoreReadyProgram(given, wording);
+  const shown = await restoreReadyProgram(given);
+  if (isFailure(shown)) return shown;
+
   const pkg =
     "parts" in shown
       ? openParts(request.contentHash, shown)
       : openContent(hexToBytes(shown.contentKey), shown.bytes, request.contentHash);
-  if (pkg === undefined) throw foreign(wording);
+  if (pkg === undefined) return FOREIGN;
 
   const { program, shared = {} } = pkg.manifest;
-  if (!pkg.files.has(program) && !Object.hasOwn(shared, program)) {
-    throw new FatalError("CERTIFICATE_INVALID", wording.reasons.noProgram);
-  }
+  if (!pkg.files.has(program) && !Object.hasOwn(shared, program)) return refused({ code: "noProgram" });
 
   const files = Object.entries(shown.shared ?? {});
   // Hashed as a file, not as a block: the root block of a large file has its CID too.
   for (const [name, bytes] of files) {
-    if (bytes.length === 0 || shareFile(bytes).shared.cid !== shared[name]?.cid) throw foreign(wording);
+    if (bytes.length === 0 || shareFile(bytes).shared.cid !== shared[name]?.cid) return FOREIGN;
   }
 
   // Custom code can read its variables, so they have to stay as the providers saw them.
@@ -55,21 +53,21 @@ export async function openShown(
 }
 
 /** Fills in the program that is named by its hash. The content hash then says whether the job had it. */
-async function restoreReadyProgram(shown: ShownPackage, wording: CertificateWording): Promise<ShownPackage> {
+async function restoreReadyProgram(shown: ShownPackage): Promise<ShownPackage | Failure> {
   if (shown.ready === undefined) return shown;
   const ready = programOfHash(shown.ready);
-  if (ready === undefined) throw new FatalError("CERTIFICATE_INVALID", wording.reasons.newerProgram);
+  if (ready === undefined) return refused({ code: "newerProgram" });
 
   const source = utf8(await ready.source());
   if (!("parts" in shown)) {
     const { manifest, files } = decodePackage(shown.bytes);
-    if (files.get(manifest.program)?.length !== 0) throw foreign(wording);
+    if (files.get(manifest.program)?.length !== 0) return FOREIGN;
     return { ...shown, bytes: encodePackage({ manifest, files: new Map(files).set(manifest.program, source) }) };
   }
 
   const manifest = shown.parts.find(({ index }) => index === 0);
   const program = manifest && readProgramName(manifest.bytes);
-  if (!shown.parts.some(({ name, bytes }) => name === program && bytes.length === 0)) throw foreign(wording);
+  if (!shown.parts.some(({ name, bytes }) => name === program && bytes.length === 0)) return FOREIGN;
   return { ...shown, parts: shown.parts.map((part) => (part.name === program ? { ...part, bytes: source } : part)) };
 }
 
@@ -79,8 +77,4 @@ function readProgramName(manifest: Uint8Array): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function foreign({ reasons }: CertificateWording): FatalError {
-  return new FatalError("CERTIFICATE_INVALID", reasons.foreignFiles);
 }

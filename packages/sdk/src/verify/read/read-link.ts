@@ -9,7 +9,7 @@ import {
 import { parseLinkBlock, type RelayClient } from "@quorate/wire/internal";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
-import { readCommitment } from "../../chain/draws/registry.ts";
+import { readCommitment, readDrawCount } from "../../chain/draws/registry.ts";
 import { type ResultRecord, readResultRecords } from "../../chain/result-registry.ts";
 import { isDraw, type LinkAnnouncement, parseAnnouncement } from "../parse/announcement.ts";
 import { type Certificate, parseCertificate } from "../parse/certificate.ts";
@@ -47,10 +47,12 @@ export type OpenedLink = {
   readonly announcement: LinkAnnouncement;
   /** The announcement as servers hold it. */
   readonly block: Uint8Array;
-  /** In the order of the chain, so the same for every reader. They aren't verified yet: see `checkLinkResult`. */
+  /** In the order of the chain, so the same for every reader. They aren't verified yet: see `checkLink`. */
   readonly results: readonly LinkResult[];
   /** When the organizer locked a draw's list under this name, in Unix seconds. */
   readonly lockedAt?: number | undefined;
+  /** How many other draws the organizer has locked. Only for a draw. */
+  readonly otherDraws?: number | undefined;
   /** What that lock committed to. */
   readonly lockDigest?: Hex | undefined;
 };
@@ -71,7 +73,11 @@ type Call = { readonly signal?: AbortSignal | undefined };
  *
  * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`; the errors of a chain read.
  */
-export async function openLink(context: LinkClient, source: LinkSource, call: Call = {}): Promise<OpenedLink> {
+export async function openLink(
+  context: { readonly client: MarketClient; readonly relays?: RelayClient | undefined },
+  source: LinkSource,
+  call: Call = {},
+): Promise<OpenedLink> {
   const { client, relays } = context;
   const { announcement, block } = await fetchAnnouncement(relays, source, call);
   requireMarket(announcement, client);
@@ -84,7 +90,10 @@ export async function openLink(context: LinkClient, source: LinkSource, call: Ca
 
   const results = await Promise.all(records.map((record) => fetchResult(relays, source, record, call)));
   const link = { hash: source.hash, key: source.key };
-  return { link, announcement, block, results, lockedAt: lock?.committedAt, lockDigest: lock?.digest };
+  const drawCount =
+    lock?.drawCount ?? (isDraw(program) ? (await readDrawCount(client.public, requester)) + 1 : undefined);
+  const otherDraws = drawCount && drawCount - 1;
+  return { link, announcement, block, results, otherDraws, lockedAt: lock?.committedAt, lockDigest: lock?.digest };
 }
 
 /**
@@ -93,7 +102,7 @@ export async function openLink(context: LinkClient, source: LinkSource, call: Ca
  * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`
  */
 export async function fetchAnnouncement(
-  relays: RelayClient,
+  relays: RelayClient | undefined,
   source: LinkSource,
   call: Call = {},
 ): Promise<Pick<OpenedLink, "announcement" | "block">> {
@@ -108,7 +117,7 @@ export async function fetchAnnouncement(
  * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`
  */
 export async function fetchLinkContent(
-  relays: RelayClient,
+  relays: RelayClient | undefined,
   source: LinkSource,
   call: Call = {},
 ): Promise<{ readonly json: unknown; readonly block: Uint8Array }> {
@@ -160,7 +169,7 @@ export async function getKeptUntil(
 }
 
 async function fetchResult(
-  relays: RelayClient,
+  relays: RelayClient | undefined,
   source: LinkSource,
   record: ResultRecord,
   call: Call,
@@ -186,13 +195,16 @@ function readCertificate(json: unknown): Certificate | undefined {
 
 /** Takes a block from those at hand, or from a server. It's `unknown` if a server that may have it didn't answer. */
 export async function fetchBlock(
-  relays: RelayClient,
+  relays: RelayClient | undefined,
   { blocks = [] }: LinkSource,
   hash: Hex,
   { signal }: Call,
 ): Promise<Uint8Array | "absent" | "unknown"> {
+  const atHand = blocks.find((block) => sha256(block) === hash);
+  if (atHand !== undefined || relays === undefined) return atHand ?? "unknown";
+
   try {
-    return blocks.find((block) => sha256(block) === hash) ?? (await relays.getBlock(cidOfRawHash(hash), { signal }));
+    return await relays.getBlock(cidOfRawHash(hash), { signal });
   } catch (error) {
     signal?.throwIfAborted();
     if (!isQuorateError(error)) throw error;

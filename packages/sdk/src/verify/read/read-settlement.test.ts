@@ -19,9 +19,9 @@ import { skipWaits } from "../../testing/skip-waits.ts";
 import { type CheckedCertificate, checkCertificate } from "../check-certificate.ts";
 import type { CertificateAccepts } from "../parse/accepts.ts";
 import { parseCertificate } from "../parse/certificate.ts";
-import { certificateWording } from "../verdict/wording.ts";
+import { certificateWording } from "../wording/wording.ts";
 
-const { reasons, chain } = certificateWording;
+const { failures: reasons, chain } = certificateWording;
 const market = mockJobMarket();
 const certificate = parseCertificate(market.certificate("42\n"));
 

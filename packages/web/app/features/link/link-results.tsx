@@ -1,15 +1,10 @@
-import {
-  checkLinkResult,
-  formatLinkPart,
-  isDraw,
-  type LinkResult,
-  linkWording,
-  type OpenedLink,
-} from "@quorate/sdk/internal/links";
+import type { CheckedCertificate } from "@quorate/sdk";
+import { checkLink, formatLinkPart, isDraw, type LinkResult, type OpenedLink } from "@quorate/sdk/internal/links";
 import { type ReactNode, useState } from "react";
 import { useSession } from "../../connection/index.ts";
 import { toAppUrl } from "../../lib/share.ts";
 import { CertificateVerdict } from "../../parts/certificate-verdict.tsx";
+import { wording } from "../../parts/certificate-wording.ts";
 import { CheckedView } from "../../parts/checked-view.tsx";
 import { routes } from "../../routes.ts";
 import { Moment, Note } from "../../ui/index.ts";
@@ -55,7 +50,9 @@ export function LinkResults({ opened, seenAt }: Props): ReactNode {
             {result.state === "found" ? (
               <FoundResult opened={opened} seenAt={seenAt} result={result} />
             ) : (
-              <Note tone="warn">{linkWording.states[result.state]}</Note>
+              <Note tone="warn">
+                {String(wording.failures[result.state === "missing" ? "resultMissing" : "resultForeign"])}
+              </Note>
             )}
           </section>
         ))}
@@ -89,9 +86,12 @@ function FoundResult({
     <>
       <CheckedView
         network={network}
-        check={(options) =>
-          checkLinkResult(opened, result, { ...options, accepts: { ...options.accepts, table }, notBefore, seenAt })
-        }
+        check={async (options) => {
+          const { certificate } = result;
+          const accepts = { ...options.accepts, table };
+          const { results } = await checkLink(opened, { ...options, accepts, certificate, notBefore, seenAt });
+          return results[0] as CheckedCertificate;
+        }}
         required={JSON.stringify([states, seenAt, input?.id])}
         link={toAppUrl(routes.link(formatLinkPart(opened.link)))}
         renderVerdict={(checked, retryButton) => (

@@ -4,15 +4,19 @@ import { test } from "node:test";
 import { type Manifest, Outcome, resultHashOf } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, type PublicClient, zeroAddress } from "viem";
-import { type ChainOrigin, encodeOrigins, type Origin } from "../../chain/origins/recipe.ts";
+import { type ChainOrigin, encodeOrigins, type Origin, type OriginRecipe } from "../../chain/origins/recipe.ts";
 import { fetchOrigins } from "../../jobs/origins/fetch-origins.ts";
 import { knownInterpreters } from "../../programs/identify/interpreters.ts";
 import { hangUp } from "../../testing/fake-chain.ts";
 import { buildJob } from "../../testing/identified-job.ts";
 import { type Call, createArchive, makeTransfer, TOKEN, TRANSFER, toWords } from "../../testing/origin-chain.ts";
-import { originWording as wording } from "../verdict/origin-wording.ts";
-import { findHoldersDoubt } from "./check-holders.ts";
-import { type CheckOriginsParameters, checkOrigins, type OriginFindings } from "./check-origins.ts";
+import type { ParsedJob } from "../parse/parse-job.ts";
+import { readBalances, readOrigins } from "../read/read-origins.ts";
+import { describeOriginProblem, describeOrigins } from "../verdict/describe-origins.ts";
+import { originWording as wording } from "../wording/origins.ts";
+import { listHoldersDoubts } from "./holders.ts";
+import { compareOriginClaims } from "./origin-claims.ts";
+import { compareOrigins } from "./origins.ts";
 
 const connect = (endpoint: (call: Call) => unknown) =>
   createPublicClient({
@@ -37,7 +41,11 @@ const ofJob = (number: number) => ({ version: 1, kind: "job", jobId: testHash(nu
 const result = (number: number, file = `${number}.csv`): Origin => ({ ...ofJob(number), file, resultKey: testHash(9) });
 const settled = { phase: 2, outcome: Outcome.Ok, resultHash: resultHashOf(hexToBytes(testHash(9)), table.bytes) };
 
-type Case = Partial<CheckOriginsParameters> & {
+type Case = {
+  readonly required?: readonly OriginRecipe[];
+  readonly isWhole?: boolean;
+  readonly isOffline?: boolean;
+  readonly signal?: AbortSignal;
   readonly origins?: readonly Origin[];
   readonly source?: string;
   readonly files?: Record<string, string>;
@@ -45,19 +53,28 @@ type Case = Partial<CheckOriginsParameters> & {
   readonly state?: () => object;
 };
 
-function check({
+async function check({
   origins = [result(1)],
   source = "totals",
   files,
   manifest,
   state,
-  ...changes
-}: Case): Promise<OriginFindings> {
+  required,
+  isWhole = true,
+  isOffline,
+  signal,
+}: Case) {
   const texts = { ...Object.fromEntries(origins.map(({ file }) => [file, TEXT])), ...files };
   const pkg = buildJob(source, texts, { env: encodeOrigins(origins), ...manifest });
   const reader = { readContract: async () => ({ ...settled, ...(await state?.()) }) } as unknown as PublicClient;
-  const chain = { market: testAddress(1), connect: () => reader, endpoints: { rpc: () => [], client } };
-  return checkOrigins({ pkg, program: pkg.program, isWhole: true, required: undefined, wording, ...chain, ...changes });
+  const job = { certificate: { market: testAddress(1) }, pkg, program: pkg.program, isWhole };
+
+  const claims = compareOriginClaims(job, required);
+  if (claims.state !== "claimed") return claims;
+
+  const parsed = job as unknown as ParsedJob;
+  const readings = isOffline ? undefined : await readOrigins(parsed, claims.origins, () => reader, { client, signal });
+  return compareOrigins(job, claims, readings);
 }
 
 const [lua = assert.fail()] = knownInterpreters;
@@ -98,52 +115,49 @@ const cases: readonly (readonly [string, Case, string])[] = [
 
 for (const [what, given, expected] of cases) {
   test(`${what} is ${expected}`, async () => {
-    const { state, caveats } = await check(given);
-    assert.deepEqual([state, caveats.length], [expected, expected === "passed" ? 0 : 1]);
+    const found = await check(given);
+    assert.deepEqual([found.state, "caveats" in found ? found.caveats : []], [expected, []]);
   });
 }
 
 test("the data as a whole is vouched for only if all of it is from a chain", async () => {
-  const whole = await check({ origins: [table.origin] });
-  assert.deepEqual([whole.disclaimer, whole.origins?.[0]?.sentence], [wording.disclaimer, wording.held(10)]);
-  assert.ok(!whole.words.includes(wording.balancesMatch));
+  const describe = async (given: Case) => {
+    const found = await check(given);
+    assert.ok(found.state === "passed");
+    const { sentence, description } = describeOrigins(found, wording).at(-1) ?? assert.fail();
+    return [found.isAllFromChain, sentence, description.includes(wording.balancesMatch)];
+  };
+  assert.deepEqual(await describe({ origins: [table.origin] }), [true, wording.held(10), false]);
 
-  for (const given of [
-    { origins: [table.origin, result(1)] },
-    { origins: [table.origin], files: { "more.csv": "" } },
-  ]) {
-    const { disclaimer, origins } = await check(given);
-    assert.deepEqual([disclaimer, origins?.at(-1)?.sentence], [undefined, wording.fileHeld("events.csv", 10)]);
-  }
+  for (const given of [{ origins: [table.origin, result(1)] }, { origins: [table.origin], files: { "more.csv": "" } }])
+    assert.deepEqual(await describe(given), [false, wording.fileHeld("events.csv", 10), false]);
 });
 
 test("an unchecked origin says which and why, and an abort ends a check that hangs", async () => {
-  assert.equal((await check({ connect: () => undefined })).words, wording.offline);
-  assert.equal((await check({ state: hangUp })).words, wording.unchecked("1.csv", wording.obstacles.silent));
-  const elsewhere = await check({ origins: [{ ...table.origin, chainId: 7 } as Origin] });
-  assert.ok(elsewhere.words.includes(wording.place("events.csv", 7, 10)));
+  const explain = async (given: Case): Promise<string> => {
+    const found = await check(given);
+    return "problem" in found ? describeOriginProblem(found.problem, wording) : assert.fail();
+  };
+  assert.equal(await explain({ isOffline: true }), wording.offline);
+  assert.equal(await explain({ state: hangUp }), wording.unchecked("1.csv", wording.obstacles.silent));
+  const elsewhere = await explain({ origins: [{ ...table.origin, chainId: 7 } as Origin] });
+  assert.ok(elsewhere.includes(wording.place("events.csv", 7, 10)));
 
-  const endpoints = { rpc: () => [], client, signal: AbortSignal.abort(new Error("stop")) };
-  await assert.rejects(check({ endpoints, state: () => new Promise(() => {}) }), /stop/);
+  const signal = AbortSignal.abort(new Error("stop"));
+  await assert.rejects(check({ signal, state: () => new Promise(() => {}) }), /stop/);
 });
 
 test("holders are in doubt only if an earlier round is after the table's end, or the token disagrees", async () => {
-  const find = (args: readonly string[], endpoints: object = {}) =>
-    findHoldersDoubt(
-      {
-        ...table,
-        origin: table.origin as ChainOrigin,
-        isFromCreation: true,
-        endpoints: { rpc: () => [], client, ...endpoints },
-      },
-      args,
-      wording,
-    );
-  assert.equal(await find(["earlier=10:1"]), undefined);
-  assert.deepEqual(await find(["earlier=11:1"]), { words: wording.earlyEnd });
+  const origin = table.origin as ChainOrigin;
+  const find = async (args: readonly string[], endpoints: object = {}) => {
+    const balances = await readBalances(origin, table.bytes, args, { rpc: () => [], client, ...endpoints });
+    return listHoldersDoubts({ origin, isFromCreation: true }, args, balances);
+  };
+  assert.deepEqual(await find(["earlier=10:1"]), []);
+  assert.deepEqual(await find(["earlier=11:1"]), [{ code: "earlyEnd" }]);
 
   // This token reports a balance for the zero address that isn't part of its supply.
   const keepsBurned = connect(createArchive(mints, () => toWords(50)));
-  assert.equal(await find([`exclude=${zeroAddress},nobody`], { client: keepsBurned }), undefined);
+  assert.deepEqual(await find([`exclude=${zeroAddress},nobody`], { client: keepsBurned }), []);
   await assert.rejects(find([], { signal: AbortSignal.abort(new Error("stop")) }), /stop/);
 });

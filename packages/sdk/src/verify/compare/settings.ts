@@ -6,32 +6,25 @@ import {
   normalizeSetting,
 } from "../../programs/rules/coverage.ts";
 import { formatEngine } from "../../programs/rules/engines.ts";
+import { type Failure, refused } from "../findings.ts";
 import type { CertificateAccepts } from "../parse/accepts.ts";
-import type { RulesWording } from "../verdict/rules-wording.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
-/**
- * Checks the engine, arguments and settings that a reader requires.
- *
- * @returns Why the job isn't accepted, or undefined if it has them.
- */
-export function findUnmetRule(
-  { engine, args, settings }: CertificateAccepts,
-  job: IdentifiedJob,
-  { unmet }: RulesWording,
-): string | undefined {
+/** Undefined if a job has the engine, arguments and settings that a reader requires. */
+export function findUnmetRule({ engine, args, settings }: CertificateAccepts, job: IdentifiedJob): Failure | undefined {
   const { manifest, program } = job;
-  if (engine !== undefined && engine !== formatEngine(manifest.engine)) return unmet.engine;
+  if (engine !== undefined && engine !== formatEngine(manifest.engine)) return refused({ code: "otherEngine" });
 
   // Tasks add arguments of their own.
   const hasArgs = manifest.tasks === undefined && JSON.stringify(args) === JSON.stringify(program.args);
-  if (args !== undefined && !hasArgs) return unmet.args;
+  if (args !== undefined && !hasArgs) return refused({ code: "otherArgs" });
 
   if (settings === undefined) return undefined;
-  if (program.kind !== "ready") return unmet.notReady;
-  const differing = listDifferingSettings(getReadyProgram(job), settings, settingsOf(program.args));
-  return differing.length === 0 ? undefined : unmet.settings(differing.join(", "));
+  if (program.kind !== "ready") return refused({ code: "notReady" });
+
+  const names = listDifferingSettings(getReadyProgram(job), settings, settingsOf(program.args));
+  return names.length === 0 ? undefined : refused({ code: "otherSettings", names });
 }
 
 /** Each required setting must match, and the job may have no other that is a rule. */

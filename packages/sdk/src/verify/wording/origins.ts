@@ -1,6 +1,3 @@
-// The web app's build translates this file, so each sentence is written whole.
-import type { CaveatWords } from "./caveat-words.ts";
-
 /** What a check says of the data's origin. Quoted lines come with their quotation marks. */
 export type OriginWording = {
   held(block: number): string;
@@ -35,13 +32,9 @@ export type OriginWording = {
   readonly obstacles: Readonly<
     Record<"archive" | "notFinal" | "noEndpoint" | "silent" | "disagree" | "tooLarge", string>
   >;
-  uncheckedCaveat(words: string): CaveatWords;
-  otherFilesCaveat(files: string): CaveatWords;
-  holdersCaveat(words: string): CaveatWords;
   readonly lateStart: string;
   readonly notTransfers: string;
   readonly bridgeEvents: string;
-  holdersUncheckedCaveat(words: string): CaveatWords;
   readonly notFromChain: string;
   readonly earlyEnd: string;
   readonly balancesMatch: string;
@@ -49,8 +42,6 @@ export type OriginWording = {
   supplyDiffers(block: number, listed: string, reported: string): string;
   notCompared(obstacle: string): string;
   readonly noBalances: string;
-  readonly openRecipeCaveat: CaveatWords;
-  readonly openFilesCaveat: CaveatWords;
   /** Replaces the general one when the data's origin was checked. */
   readonly disclaimer: string;
 };
@@ -96,31 +87,11 @@ export const originWording: OriginWording = {
     disagree: "Your RPC endpoints contradict each other, so one is incomplete or wrong. Use others.",
     tooLarge: "It takes too much data, time or requests. An endpoint that allows wider block ranges may help.",
   },
-  uncheckedCaveat: (words) => ({
-    label: "origin not checked",
-    clause: "the data's origin wasn't checked",
-    words,
-  }),
-  otherFilesCaveat: (files) => ({
-    label: "partial origin",
-    clause: "only some of the data has a checked origin",
-    words: `Whoever requested the job supplied these files, and they can change the result: ${files}`,
-  }),
-  holdersCaveat: (words) => ({
-    label: "holders not confirmed",
-    clause: "holders may be missing or wrong",
-    words,
-  }),
   lateStart:
     "The list may start after the token's first transfer, which leaves out holders. If it starts with the token's creation, an archive endpoint can confirm that.",
   notTransfers: "The list isn't of a token's standard Transfer events, so it may not give the holders' balances.",
   bridgeEvents:
     "Some of Polygon's RPC endpoints leave out bridge deposits from before its Madhugiri upgrade, so events may be missing, and honest endpoints may differ.",
-  holdersUncheckedCaveat: (words) => ({
-    label: "holders not confirmed",
-    clause: "the data's origin wasn't checked, so holders may be missing or wrong",
-    words,
-  }),
   notFromChain: "Nothing ties this list of transfers to a token, so it could be made up.",
   earlyEnd: "The list ends before the block of an earlier round, so it may lack transfers for that round.",
   balancesMatch: "The token's total supply and a sample of balances match the list.",
@@ -130,17 +101,6 @@ export const originWording: OriginWording = {
     `At block ${block}, the list gives the rewarded holders ${listed} in all, but by the token's total supply they have ${reported}.`,
   notCompared: (obstacle) => `The list wasn't compared with the token's balances. ${obstacle}`,
   noBalances: "The contract doesn't report its total supply or a balance.",
-  openRecipeCaveat: {
-    label: "origin not confirmed",
-    clause: "the requester chose the data's origin",
-    words:
-      "Custom code can give another result for the same data from another block or job. Require the announced origins, each with its block or job.",
-  },
-  openFilesCaveat: {
-    label: "origin not confirmed",
-    clause: "the requester chose which file has which origin",
-    words: "Swapping two files can change the result. Name the file in each origin that you require.",
-  },
   disclaimer:
     "Whoever requested the job chose the data's origin and named its columns, so compare both with what was announced. This doesn't prove that the providers are independent of each other, or that this was the only job.",
 };

@@ -1,11 +1,10 @@
-import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core/internal";
+import { equalBytes, type Package, withDataNote } from "@quorate/core/internal";
 import { extraFiles, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs/internal";
 import type { TableMapping } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import { decodeOrigins } from "../../chain/origins/recipe.ts";
 import { getReadyProgram, type IdentifiedJob, normalizeSetting } from "../../programs/rules/coverage.ts";
 import type { TableCoverage } from "../../programs/rules/table-rules.ts";
-import { describeChoices } from "../../programs/tables/describe-choices.ts";
 import {
   countSecondVotes,
   hasDroppedRows,
@@ -15,7 +14,6 @@ import {
 import { listOptionalColumns } from "../../programs/tables/optional-columns.ts";
 import {
   isPlainReading,
-  NO_ORIGINAL,
   type RecordedTable,
   readTableRecord,
   serializeRecord,
@@ -29,19 +27,26 @@ import {
   withFilterValues,
 } from "../../programs/tables/reread.ts";
 import { recordTable } from "../../programs/tables/write-record.ts";
-import type { CaveatWords } from "../verdict/caveat-words.ts";
-import { describeLeftOut, describeRows } from "../verdict/describe-rows.ts";
-import type { CertificateFact } from "../verdict/facts.ts";
-import type { TableWording } from "../verdict/table-wording.ts";
+import { type Failure, incomparable, isFailure, refused, type TableDoubt } from "../findings.ts";
 
-type Reason = keyof TableWording["caveats"] | "tableRows";
+/** How one of a job's files came from a table. */
+export type ComparedTable = {
+  /** Undefined for the main table. */
+  readonly extraFile: string | undefined;
+  /** What the job says. */
+  readonly claimed: RecordedTable | undefined;
+  /** The original, if it's at hand and yields the job's data, and the record that it gives. */
+  readonly read: RereadTable | undefined;
+  readonly verified: RecordedTable | undefined;
+  /** With the optional columns that the program read. */
+  readonly choices: TableChoices;
+  /** Undefined unless it's a count that knows its voters. */
+  readonly secondVotes: Readonly<Record<"replaced" | "voided", number>> | undefined;
+  readonly doubts: readonly TableDoubt[];
+};
 
 /** What a check found out about a job's tables. */
-export type TableFindings = {
-  readonly met: readonly string[];
-  readonly facts: readonly CertificateFact<string>[];
-  readonly caveats: readonly (CaveatWords & { readonly id: "typedChoice"; readonly reason: Reason })[];
-};
+export type ComparedTables = { readonly tables: readonly ComparedTable[]; readonly doubts: readonly TableDoubt[] };
 
 type TableCheck = {
   /** With all of its data. */
@@ -50,53 +55,33 @@ type TableCheck = {
   readonly published: Uint8Array | undefined;
   /** What the reader's rules hash says about the main table. */
   readonly coverage?: TableCoverage | undefined;
-  readonly wording: TableWording;
 };
 
-type Finding = {
-  readonly reasons: readonly (Reason | "privateFilter" | undefined)[];
-  readonly facts: TableFindings["facts"];
-};
-
-/**
- * Checks how a job's data came from its tables.
- *
- * @returns The findings, or why the certificate isn't accepted.
- */
-export async function checkTables(parameters: TableCheck): Promise<TableFindings | string> {
-  const { job, published, wording } = parameters;
+/** Checks how a job's data came from its tables. */
+export async function compareTables(parameters: TableCheck): Promise<ComparedTables | Failure> {
+  const { job, published } = parameters;
   const record = job.program.kind === "ready" ? readTableRecord(job) : { tables: [] };
-  if (record === undefined) return wording.unmet.unreadable;
+  if (record === undefined) return refused({ code: "tableNoteUnreadable" });
 
   const tables = listTables(job, record.tables);
   // Custom code and ballots in BLT have no mapping.
   if (published !== undefined && tables.every(isExtra)) {
     const isData = [...job.files].some(([name, bytes]) => name !== job.program.file && equalBytes(bytes, published));
-    if (!isData) return wording.unmet.differs;
+    if (!isData) return refused({ code: "otherTable" });
   }
 
-  const findings: Finding[] = [];
+  const compared: ComparedTable[] = [];
   for (const table of tables) {
     const claimed = record.tables.find(({ file }) => file === table.file);
-    const own = isExtra(table) ? { ...parameters, published: undefined, coverage: undefined } : parameters;
-    const found = await checkTable(table, claimed, own);
-    if (typeof found === "string") return found;
-    findings.push(found);
+    const own = isExtra(table) ? { job, published: undefined } : parameters;
+    const found = await compareTable(table, claimed, own);
+    if (isFailure(found)) return found;
+    compared.push(found);
   }
 
-  const reasons = new Set(findings.flatMap(({ reasons }) => reasons.flatMap((reason) => reason ?? [])));
-  if (reasons.has("tableRows")) reasons.delete("privateFilter");
-
-  const caveats = { ...wording.caveats, tableRows: wording.leftOut.caveat, privateFilter: wording.withheld.filter };
-  return {
-    met: published ? [wording.met] : [],
-    facts: findings.flatMap(({ facts }) => facts),
-    caveats: [...reasons].map((reason) => ({
-      id: "typedChoice",
-      reason: reason === "privateFilter" ? "tableRows" : reason,
-      ...caveats[reason],
-    })),
-  };
+  const doubts = new Set(compared.flatMap(({ doubts }) => doubts));
+  if (doubts.has("tableRows")) doubts.delete("privateFilter");
+  return { tables: compared, doubts: [...doubts] };
 }
 
 /**
@@ -136,11 +121,11 @@ function isExtra({ file, program, settings }: JobTable): boolean {
   return extraFiles(program, settings).some((extra) => extra.file === file);
 }
 
-async function checkTable(
+async function compareTable(
   table: JobTable,
   claimed: RecordedTable | undefined,
-  { published, coverage, wording }: TableCheck,
-): Promise<Finding | string> {
+  { published, coverage }: TableCheck,
+): Promise<ComparedTable | Failure> {
   const isOwnOriginal = claimed?.original === sha256(table.bytes).slice(2);
   const original = published ?? (isOwnOriginal ? table.bytes : undefined);
   const isOwnCopy =
@@ -151,21 +136,21 @@ async function checkTable(
   // Such a job has the reader's file, and the inspection below says what's wrong with it.
   const isSentAsItIs = claimed === undefined && original !== undefined && equalBytes(original, table.bytes);
   if (original !== undefined && verified === undefined && !isSentAsItIs) {
-    if (published === undefined) return wording.unmet.untrue;
-    if (isOwnCopy) return wording.leftOut.ownCopy;
-    return claimed === undefined ? wording.unmet.unrecorded : wording.unmet.differs;
+    if (published === undefined) return refused({ code: "tableUntrue" });
+    if (isOwnCopy) return incomparable({ code: "ownCopy" });
+    return refused({ code: claimed === undefined ? "tableUnrecorded" : "otherTable" });
   }
 
-  const { secondVotes } = wording.leftOut;
   const listSecondVotes = (one: RecordedTable): string => Object.values(countSecondVotes(one)).join();
-  if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified)) return secondVotes.differs;
+  if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified))
+    return refused({ code: "otherSecondVotes" });
 
   const inspected = verified === undefined ? await inspectData(table, claimed?.choices, claimed?.rows) : undefined;
   const known = verified ?? claimed;
   const choices = (claimed ?? verified)?.choices ?? { ignore: inspected?.ignore ?? [] };
   const { announced = {}, isComplete: isReadingRequired = false } = coverage ?? {};
 
-  const getReason = (): Reason | undefined => {
+  const getDoubt = (): TableDoubt | undefined => {
     if (verified === undefined && inspected === undefined) return "tableUnsafe";
 
     const countsTotals = !isExtra(table) && normalizeSetting("total-line", table.settings["total-line"]) === "data";
@@ -181,31 +166,22 @@ async function checkTable(
   // Without a hash for the filter, the verdict already says that the requester chose it.
   const hasOtherValues = isReadingRequired && read !== undefined && hasUnannouncedValues(read, announced);
   const hasDropped = [claimed, verified].some((one) => one !== undefined && hasDroppedRows(one, announced, read));
-  const rowReasons = [
+  const doubts = [
     hasDropped || hasOtherValues || read?.hasDataInTitle ? "tableRows" : undefined,
     listPickingFilters(choices).length > 0 ? "privateFilter" : undefined,
+    getDoubt(),
   ] as const;
 
-  const describeSecondVotes = (one: RecordedTable): string => {
-    const { replaced, voided } = countSecondVotes(one);
-    return verified === undefined ? secondVotes.stated(replaced, voided) : secondVotes.checked(replaced, voided);
+  const knowsVoters = known !== undefined && takesCandidates(table.program) && choices.unique !== undefined;
+  return {
+    extraFile: isExtra(table) ? table.file : undefined,
+    claimed,
+    read,
+    verified,
+    choices: withOptionalColumns(choices, inspected, table),
+    secondVotes: knowsVoters ? countSecondVotes(known) : undefined,
+    doubts: doubts.filter((doubt) => doubt !== undefined),
   };
-
-  const texts = {
-    tableOriginal: describeOriginal(claimed, read, wording),
-    ...describeChoices(withOptionalColumns(choices, inspected, table), claimed?.stale),
-    ...(known && { tableRows: describeRows(known, wording.leftOut) }),
-    ...(known &&
-      takesCandidates(table.program) &&
-      choices.unique !== undefined && { tableSecondVotes: describeSecondVotes(known) }),
-    ...(read && { tableLeftOut: describeLeftOut(read, wording.leftOut) }),
-  };
-  const labels = { ...wording.facts, ...wording.leftOut.facts, tableSecondVotes: secondVotes.label };
-  const suffix = isExtra(table) ? ` (${table.file})` : "";
-  const facts = Object.entries(texts)
-    .filter(([, text]) => text !== "")
-    .map(([id, text]) => ({ id, label: labels[id as keyof typeof texts] + suffix, text: visibleText(text) }));
-  return { reasons: [...rowReasons, getReason()], facts };
 }
 
 /** No rules hash covers a column that is named after its role, so readers have to see it, whatever the record says. */
@@ -220,22 +196,4 @@ function withOptionalColumns(
   if (unrecorded.length === 0) return choices;
 
   return { ...choices, columns: { ...(choices.columns ?? read?.columns), ...Object.fromEntries(unrecorded) } };
-}
-
-function describeOriginal(
-  claimed: RecordedTable | undefined,
-  read: RereadTable | undefined,
-  wording: TableWording,
-): string {
-  const isWithheld = claimed?.original === NO_ORIGINAL;
-  if (read === undefined) {
-    if (claimed === undefined) return "";
-    return isWithheld ? wording.withheld.original : wording.original(claimed.original, false);
-  }
-
-  const hash = sha256(read.original).slice(2);
-  const compared = wording.original(hash, true);
-  if (claimed === undefined || claimed.original === hash) return compared;
-  if (!isWithheld) return `${compared} ${wording.otherFile}`;
-  return claimed.leftOut === read.input.report.leftOut.length ? compared : `${compared} ${wording.withheld.otherRows}`;
 }

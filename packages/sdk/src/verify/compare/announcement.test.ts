@@ -2,17 +2,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Package, utf8, withDataNote } from "@quorate/core/internal";
 import type { TableMapping } from "@quorate/tables/internal";
+import { listAnnouncedSettings, listTableRules } from "../../links/describe-rules.ts";
+import { identifyProgram } from "../../programs/identify/identify-program.ts";
 import { encodeTableRecord } from "../../programs/tables/write-record.ts";
 import { examplePackage } from "../../testing/example-package.ts";
 import { buildJob } from "../../testing/identified-job.ts";
 import { BY_BEACON, BY_BLOCK, DRAW, getDrawArguments } from "../../testing/locked-draw.ts";
 import { COUNT, ELECTION } from "../../testing/opened-link.ts";
+import { isFailure } from "../findings.ts";
 import type { LinkAnnouncement } from "../parse/announcement.ts";
-import { linkWording } from "../verdict/link-wording.ts";
-import { compareRules, hasAnnouncedName, listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
+import { compareJob } from "./compare-job.ts";
+import { hasAnnouncedName } from "./link.ts";
 import { compareColumns } from "./optional-columns.ts";
 
-const { differs, tableTopics } = linkWording;
 const RAFFLE = { ...ELECTION, name: BY_BEACON.id.name, program: DRAW, settings: { seats: "2" } };
 const Status = { keep: ["Paid"], skip: ["Test"], public: true };
 const MAPPING: TableMapping = { version: 1, columns: { 1: "First" }, unique: "ID", where: { Status }, ignore: [] };
@@ -21,11 +23,15 @@ const { manifest, files } = await examplePackage(COUNT);
 const program = { manifest, files: new Map([[manifest.program, files.get(manifest.program) as Uint8Array]]) };
 const withMapping = (changes: Partial<TableMapping>): Package =>
   withDataNote(program, encodeTableRecord({ mapping: { ...MAPPING, ...changes } }, []));
-const compare = (pkg: Package) =>
-  compareRules({ ...ELECTION, mapping: MAPPING }, { requester: ELECTION.requester, pkg, isWhole: true });
+
+function compare(pkg: Package, announcement: LinkAnnouncement = { ...ELECTION, mapping: MAPPING }) {
+  const { chainId, market, requester } = announcement;
+  const job = { chainId, market, requester, pkg, program: identifyProgram(pkg), isWhole: true };
+  return compareJob(job, { accepts: { chainId, market }, link: { announcement, results: [], place: 0 } });
+}
 
 test("a job with the announced mapping follows its link", async () => {
-  assert.equal(typeof (await compare(withMapping({}))), "object");
+  assert.ok(!isFailure(await compare(withMapping({}))));
 });
 
 for (const [what, changes, topic] of [
@@ -36,25 +42,26 @@ for (const [what, changes, topic] of [
   ["identifies voters otherwise", { unique: "Email" }, "columns"],
 ] as const) {
   test(`a job that ${what} differs in its ${topic}`, async () => {
-    assert.equal(await compare(withMapping(changes)), differs.table(tableTopics[topic]));
+    assert.deepEqual(await compare(withMapping(changes)), { state: "refused", code: "linkTable", topics: [topic] });
   });
 }
 
 test("a job has to keep and skip the announced lines", async () => {
-  const job = { requester: ELECTION.requester, pkg: program, isWhole: true };
   for (const lines of [{ keepLines: [2] }, { skipLines: [2] }])
-    assert.equal(await compareRules({ ...ELECTION, ...lines }, job), differs.table(tableTopics.lines));
+    assert.partialDeepStrictEqual(await compare(program, { ...ELECTION, ...lines }), { topics: ["lines"] });
 });
 
 test("the table isn't blamed if other rules differ too", async () => {
   const pkg = withMapping({ time: "At" });
   const engine = { ...manifest.engine, version: "0.32.0+99" };
-  assert.equal(await compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), differs.other);
+  assert.partialDeepStrictEqual(await compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), {
+    code: "linkOther",
+  });
 });
 
 test("the announced program doesn't count if something could change it", async () => {
   const altered = { ...program, manifest: { ...manifest, env: { A: "1" } } };
-  assert.equal(await compare(altered), differs.otherProgram(`${COUNT.title} ${COUNT.version}`));
+  assert.partialDeepStrictEqual(await compare(altered), { code: "linkProgram", title: COUNT.title });
 });
 
 test("a draw has the announced name only with a beacon", () => {
