@@ -73,7 +73,7 @@ describe("the first sentence", () => {
   test("lists everything that isn't known", async () => {
     const { sentence } = await check(certify({ shows: "result" }), {}, { knownProviders: [], again: true });
     assert.equal(
-      sentence.slice(sentence.indexOf(",")),
+      sentence.slice(sentence.indexOf(","), sentence.indexOf(" Account")),
       ", but the program is hidden and could have printed anything; none of the providers that agreed is on your trust list; it couldn't be run again here.",
     );
   });
@@ -81,7 +81,7 @@ describe("the first sentence", () => {
   test("counts the providers that the reader knows", async () => {
     const knownProviders = [market.providers[0]?.toUpperCase().replace("0X", "0x") as Address, STRANGER];
     const { sentence, settlement } = await check(certify(), {}, { knownProviders });
-    assert.match(sentence, /, but your trust list has only 1 of the providers that agreed\.$/);
+    assert.match(sentence, /, but your trust list has only 1 of the providers that agreed\. Account /);
     assert.deepEqual(
       settlement?.providers?.map(({ isKnown }) => isKnown),
       [true, false, false],
@@ -90,13 +90,13 @@ describe("the first sentence", () => {
 
   test("says when the providers can't be looked up", async () => {
     const { sentence } = await check(certify(), {}, { client: pruned });
-    assert.match(sentence, /^Accepted by 3 of 3 providers as .*, but the providers couldn't be looked up\.$/);
+    assert.match(sentence, /^Accepted by 3 of 3 providers as .*, but the providers couldn't be looked up\. Account /);
   });
 
-  test("says when the organizer typed an election's lots or withdrawals", async () => {
+  test("says when an election's lots or withdrawals weren't compared", async () => {
     for (const [setting, expected] of [
-      [{ ties: "Ada; Bela" }, ["typedChoice", "rulesUnconfirmed"]],
-      [{ withdrawn: "Ada" }, ["typedChoice", "rulesUnconfirmed"]],
+      [{ ties: "Ada; Bela" }, ["rulesUnconfirmed"]],
+      [{ withdrawn: "Ada" }, ["rulesUnconfirmed"]],
       [{ ties: " " }, ["rulesUnconfirmed"]],
     ] as const) {
       const pkg = await examplePackage(findProgram("stv") as Program, { options: { seats: "1", ...setting } });
@@ -141,7 +141,7 @@ test("a rerun's trap or compile error counts against the providers, except in a 
 
   for (const cause of [FailureCause.Trap, FailureCause.ProgramInvalid]) {
     const { sentence, steps } = await rerun(cause);
-    assert.match(sentence, /^Accepted .* it couldn't be run again here\.$/);
+    assert.match(sentence, /^Accepted .* it couldn't be run again here\. Account /);
     assert.match(steps.at(-1)?.words ?? "", /^This browser couldn't confirm/);
   }
   assert.equal((await rerun(FailureCause.NonZeroExit)).verdict, "refused");

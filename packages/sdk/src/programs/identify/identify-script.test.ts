@@ -83,7 +83,7 @@ test("a required program says why it's unmet, and only a rules hash excuses vari
 
   assert.match(`${find({ kind: "hidden" })}`, /programHidden/);
   assert.match(`${find({ kind: "unidentified", reason: "engine" })}`, /programUnidentified/);
-  assert.match(`${find(script)}`, /environment variables/);
+  assert.match(`${find(script)}`, /programEnvironment/);
   assert.equal(find(script, testHash(1)), undefined);
 });
 

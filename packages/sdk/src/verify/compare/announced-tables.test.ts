@@ -67,7 +67,7 @@ async function judge(job: Job, rules: string): Promise<string[]> {
 
   const certificate = market.certificate("1\n", { prepared: makePackage(pkg) });
   const check = async (table: Uint8Array | undefined): Promise<string> => {
-    const accepts = { ...market.accepts, providers: market.providers, rules, table };
+    const accepts = { ...market.accepts, providers: market.providers, requester: market.requester, rules, table };
     const { verdict, caveats } = await checkCertificate(certificate, { client: market.client, accepts });
     return verdict === "accepted" ? caveats.map(({ reason }) => reason).join() || "green" : verdict;
   };

@@ -81,7 +81,7 @@ test("data that the chain held passes, and its ready program is still named", as
     accepts: { ...market.accepts, origins: [recipe], settings: { total: "9" } },
   });
   assert.deepEqual([verdict, caveats], ["accepted", []]);
-  assert.match(sentence, /as the result of Holder rewards 1\.0\.$/);
+  assert.match(sentence, /as the result of Holder rewards 1\.0\. Account /);
   assert.equal(origins?.[0]?.sentence, "The data is what the chain held at block 5000.");
   assert.match(
     explanation.join(" "),

@@ -19,7 +19,10 @@ const program = sha256(utf8("print(1)"));
 async function check(pkg: Package, accepts: Partial<CertificateAccepts>, shows?: CertificateShows): Promise<string> {
   const { verdict, sentence, caveats } = await checkCertificate(
     market.certificate("1\n", { prepared: makePackage(pkg), shows }),
-    { client: market.client, accepts: { ...market.accepts, providers: market.providers, ...accepts } },
+    {
+      client: market.client,
+      accepts: { ...market.accepts, providers: market.providers, requester: market.requester, ...accepts },
+    },
   );
   return verdict === "accepted" ? caveats.map(({ clause }) => clause).join("; ") : sentence;
 }
@@ -53,7 +56,10 @@ test("published hashes never change", async () => {
 
 test("names the settings that the reader didn't require, and quotes only numbers", async () => {
   const pkg = await loadElection({ seats: "2", method: "scottish", "total-line": "data" });
-  assert.equal(await check(pkg, { program: "stv" }), "the requester chose the settings (winners=2, method)");
+  assert.equal(
+    await check(pkg, { program: "stv" }),
+    "you haven't compared the settings (winners=2, method) with an announcement",
+  );
 });
 
 test("required settings match under either name, and allow no others", async () => {
@@ -97,10 +103,10 @@ test("custom code on a superseded engine has a caveat, unless the reader require
   const own = new Map([...files].filter(([name]) => name !== manifest.program));
   const pkg = withEngine({ manifest: { ...bare, program: "main.js", args: args.slice(1) }, files: own }, "0.32.0+7");
   assert.match(await check(pkg, {}), /outdated or unknown engine/);
-  assert.match(await check(pkg, { program }), /outdated or unknown engine; the requester chose .*the settings/);
+  assert.match(await check(pkg, { program }), /outdated or unknown engine; you haven't compared .*the settings/);
   assert.equal(
     await check(pkg, { program, engine: "quickjs@0.32.0+7", args: ["a"] }),
-    "the requester chose the file names and the limits",
+    "you haven't compared the file names and the limits with an announcement",
   );
   assert.match(await check(pkg, { engine: "quickjs@0.32.0+8" }), /^Not accepted/);
   assert.equal(await check(pkg, { rules: hashRules(pkg).hash }), "");

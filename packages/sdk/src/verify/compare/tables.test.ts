@@ -34,7 +34,7 @@ const announce = async (table: TableOptions) => hashRules(await loadProgram({ pr
 function check(pkg: Package, accepts: Partial<CertificateAccepts> = {}, shows?: CertificateShows) {
   return checkCertificate(market.certificate("1\n", { prepared: makePackage(pkg), shows }), {
     client: market.client,
-    accepts: { ...market.accepts, providers: market.providers, ...accepts },
+    accepts: { ...market.accepts, providers: market.providers, requester: market.requester, ...accepts },
   });
 }
 
@@ -47,7 +47,10 @@ async function judge(...parameters: Parameters<typeof check>): Promise<string> {
 test("a certificate with the data says which columns and how many rows were left out", async () => {
   const checked = await check(await load({ mapping }));
   const facts = Object.fromEntries(checked.ruleFacts?.map(({ label, text }) => [label, text]) ?? []);
-  assert.match(checked.sentence, /Totals by group 1\.2, but the requester chose how the table was read\.$/);
+  assert.match(
+    checked.sentence,
+    /Totals by group 1\.2, but you haven't compared how the table was read with an announcement\. Account /,
+  );
   assert.match(facts["Original table"] ?? "", /says the requester/);
   assert.deepEqual(
     [facts["Columns left out"], facts["Only rows with"], facts.Rows],
@@ -201,7 +204,10 @@ test("one person can be left out, and a reader with the file sees who", async ()
   const picked = { ...mapping, where: { ...mapping.where, Remark: { keep: ["a", "b"], skip: ["c"] } }, ignore: [] };
   const [pkg, table] = [await load({ mapping: picked }), utf8(GIFTS)];
   assert.equal(await judge(pkg, { rules: await announce({ mapping }), table }), "tableRows");
-  assert.match((await check(pkg, { rules: await announce({ mapping }), table })).sentence, /by a private filter\.$/);
+  assert.match(
+    (await check(pkg, { rules: await announce({ mapping }), table })).sentence,
+    /by a private filter\. Account /,
+  );
   assert.match((await getLeftOut(pkg, GIFTS)) ?? "", /"Remark" = "c" \(1\)/);
 });
 
@@ -321,7 +327,7 @@ test("a private filter's caveat doesn't stand in for rows that nobody announced"
   const accepts = { rules: await announce({ mapping }), table: utf8(GIFTS.replace("Refunded", "Pending")) };
   assert.match(
     (await check(pkg, accepts)).sentence,
-    /1\.2, but rows were left out for a reason that wasn't announced\.$/,
+    /1\.2, but rows were left out for a reason that wasn't announced\. Account /,
   );
 });
 
