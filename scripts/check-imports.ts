@@ -29,6 +29,10 @@ const SDK_LAYERS = "common store chain programs verify queries market jobs links
 const SDK_BASES: Readonly<Record<string, readonly string[]>> = {
   "jobs/steps": [],
   "market/trust": [],
+  "verify/wording": ["verify/findings"],
+  "verify/parse": ["verify/findings", "verify/wording"],
+  "verify/read": ["verify/findings", "verify/parse"],
+  "verify/compare": ["verify/findings", "verify/parse", "verify/read"],
 };
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
@@ -82,7 +86,7 @@ function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
     rule(
       name,
       { path: inFolders([base]), pathNot: TESTS },
-      { path: inFolders([posix.dirname(base)]), pathNot: inFolders([base, ...others]) },
+      { path: inFolders([posix.dirname(base)]), pathNot: `${sdk}(${[base, ...others].join("|")})(/|[.]ts$)` },
     ),
   );
   const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(SDK_LAYERS)] };

@@ -5,21 +5,27 @@ export const REQUESTER_MODULES: GuardModules = {
   certificates: {
     package: "sdk",
     sources: [
-      "certificates/{accepts,certificate,check-certificate,identify-program,open-shown,read-settlement}.ts",
-      "tables/{check-tables,left-out,reread}.ts",
-      "rules/table-rules.ts",
+      "verify/{check-certificate,rerun,verify}.ts",
+      "verify/parse/{accepts,certificate,open-shown,parse-job}.ts",
+      "verify/read/{read-chain,read-settlement}.ts",
+      "verify/compare/{compare-chain,compare-job,program,settlement,tables}.ts",
+      "programs/identify/identify-program.ts",
+      "programs/tables/{left-out,reread,same-list}.ts",
+      "programs/rules/table-rules.ts",
     ],
-    tests: ["{certificates,tables}/*.test.ts", "mock/job-market.test.ts"],
+    tests: ["verify/**/*.test.ts", "programs/{identify,tables}/*.test.ts", "client/mock/job-market.test.ts"],
   },
   // The rest of the certificate check: what a job claims about its draw, its rules and its data's origin.
   claims: {
     package: "sdk",
     sources: [
-      "draws/{check-commitment,check-draw,verify-draw,verify-source}.ts",
-      "rules/{check-rules,requirements}.ts",
-      "origins/{check-holders,check-origins}.ts",
+      "verify/verify-draw.ts",
+      "verify/parse/draw-claim.ts",
+      "verify/read/{read-draw,read-origins}.ts",
+      "verify/compare/{draw,holders,origin-claims,origins,rules,settings}.ts",
+      "jobs/draws/check-draw.ts",
     ],
-    tests: ["{draws,rules}/*.test.ts", "origins/check-*.test.ts"],
+    tests: ["verify/{check-steps,verify-draw}.test.ts", "verify/compare/*.test.ts"],
   },
   // Which rows and ballots count, and which values of a filter stay on the machine.
   filters: {
@@ -43,11 +49,17 @@ export const REQUESTER_MODULES: GuardModules = {
   announcements: {
     package: "sdk",
     sources: [
-      "links/{announce,announced-rules,announcement,check-link,optional-columns}.ts",
-      "links/{plan-result,publish-result,read-link,result-registry}.ts",
-      "draws/{check-seed,commit-draw,draw-seed,not-before}.ts",
+      "links/{announce,link-steps,plan-result,publish-result,run-link-job}.ts",
+      "verify/{check-link,predict}.ts",
+      "verify/{parse/announcement,parse/not-before,read/read-link,compare/link,compare/optional-columns}.ts",
+      "chain/result-registry.ts",
+      "jobs/draws/{check-seed,commit-draw,draw-seed}.ts",
     ],
-    tests: ["links/*.test.ts", "draws/{check-seed,commit-draw,draw-seed,not-before}.test.ts"],
+    tests: [
+      "links/*.test.ts",
+      "verify/{check-link,parse/link,parse/not-before,read/read-link,compare/announcement}.test.ts",
+      "jobs/draws/{check-seed,commit-draw,draw-seed}.test.ts",
+    ],
   },
   // Finding a call's saved run, so that nobody pays twice.
   runs: {

@@ -20,7 +20,11 @@ async function checkView(view: View, { again, ...required }: Demand, chain: Chai
   const table = view.table === undefined ? undefined : utf8(view.table);
   const accepts = { ...released.market, providers: released.providers, table, ...required };
   const options = { client: createChainClient(chain), accepts, again };
-  if ("certificate" in view) return toWord(await checkCertificate(view.certificate, options));
+  if ("certificate" in view) {
+    // A hash alone names no account, so its reader names the one that ran the job.
+    const own = required.rules === undefined ? undefined : JSON.parse(view.certificate).request.requester;
+    return toWord(await checkCertificate(view.certificate, { ...options, accepts: { requester: own, ...accepts } }));
+  }
 
   const opened = await openLink(createLinkClient(chain), parseLinkFile(view.linkFile));
   const words = opened.results.map(async (result) => {

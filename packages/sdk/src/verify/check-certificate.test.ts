@@ -65,7 +65,8 @@ describe("the first sentence", () => {
     const program = `${totals.title} ${totals.version}`;
     assert.equal(
       sentence.replace(/ on \d+ \w+ \d{4}/, ""),
-      `Accepted by 3 of 3 providers as the result of ${program}.`,
+      `Accepted by 3 of 3 providers as the result of ${program}. ` +
+        `Account ${getAddress(market.requester)} requested it. Compare that account with the organizer's post.`,
     );
     assert.deepEqual(caveats, []);
   });

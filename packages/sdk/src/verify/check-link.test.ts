@@ -4,6 +4,7 @@ import type { Package } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
 import { getAddress, type PublicClient } from "viem";
+import { hashRules } from "../programs/rules/hash-rules.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { hangUp } from "../testing/fake-chain.ts";
 import { BY_BEACON, BY_BLOCK, COMMITTED_AT, createDrawChain, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
@@ -279,4 +280,16 @@ test("a link isn't verified without a result, or for a reader of another market"
 test("a requirement that the link states is refused, and not ignored", async () => {
   const accepts = { ...market.accepts, requester: stranger };
   await assert.rejects(check(ELECTION, count, { accepts }), { code: "ACCEPTS_INVALID" });
+});
+
+test("tickets that a draw's hash can't announce are a caveat without a link too", async () => {
+  const listCodes = async (text: string) => {
+    const pkg = withArgs(await examplePackage(DRAW, { text }), getDrawArguments("dice"));
+    const accepts = { ...market.accepts, requester: market.requester, rules: hashRules(pkg).hash };
+    const { findings } = await checkCertificate(buildResult(pkg).certificate, { client: market.client, accepts });
+    return findings.map(({ code }) => code);
+  };
+
+  assert.ok((await listCodes("name,tickets\nAda,1\nMallory,1000\n")).includes("otherColumns"));
+  assert.ok(!(await listCodes("name\nAda\nMallory\n")).includes("otherColumns"));
 });

@@ -25,8 +25,9 @@ const job = { program: DRAW, listHash: LOCKED.list, requester, chainId: 10 };
 type Changes = Partial<VerifyDrawParameters> & Registered & { readonly settings?: Record<string, string> };
 
 function verify(source: SeedSource, changes: Changes = {}): Promise<VerifiedDraw> {
+  const { settings, number, committedAt, seedTime, ...parameters } = changes;
   const client = createDrawChain(source, changes);
-  return verifyDraw({ ...job, args: getDrawArguments(source, changes.settings), client, ...changes });
+  return verifyDraw({ ...job, args: getDrawArguments(source, settings), client, ...parameters });
 }
 
 test("a beacon's draw passes with the least margin, and has a caveat until the reader gives its time", async () => {

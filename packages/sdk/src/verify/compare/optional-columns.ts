@@ -2,7 +2,7 @@
 // a column changes who wins, so a link has to.
 import { nameKey, settingsOf } from "@quorate/programs/internal";
 import type { TableMapping } from "@quorate/tables/internal";
-import { getReadyProgram, type IdentifiedJob, listDecidingSettings } from "../../programs/rules/coverage.ts";
+import type { IdentifiedJob } from "../../programs/rules/coverage.ts";
 import { readChoices } from "../../programs/rules/table-rules.ts";
 import { listOptionalColumns } from "../../programs/tables/optional-columns.ts";
 import { normalizeChoices, readTableRecord } from "../../programs/tables/record.ts";
@@ -51,20 +51,11 @@ function hasRole(columns: TableMapping["columns"] | undefined, name: string): bo
   return Boolean(columns?.[name]);
 }
 
-/** The columns that give rows more weight. */
-const WEIGHTS = ["tickets", "ballots"];
-
-/** The weights that a job read although the required hash is the same without them. */
-export function listUnhashedWeights(
-  { tableCoverage, job }: ComparedRules,
-  { tables }: ComparedTables,
-): readonly string[] {
-  if (tableCoverage === undefined || job?.program.kind !== "ready") return [];
+/** A draw's `tickets`, if the job read them although the required hash is the same without them. */
+export function listUnhashedWeights({ tableCoverage }: ComparedRules, { tables }: ComparedTables): readonly string[] {
+  if (tableCoverage === undefined) return [];
 
   const { columns: hashed } = normalizeChoices(tableCoverage.announced) as Partial<TableMapping>;
-  const settings = new Map(listDecidingSettings(getReadyProgram(job), settingsOf(job.program.args)));
-  if (settings.has("weighted-ballots")) return [];
-
-  const isRead = (name: string): boolean => tables.some(({ choices }) => hasRole(choices.columns, name));
-  return WEIGHTS.filter((name) => isRead(name) && !hasRole(hashed, name));
+  const isRead = tables.some(({ choices }) => hasRole(choices.columns, "tickets"));
+  return isRead && !hasRole(hashed, "tickets") ? ["tickets"] : [];
 }

@@ -58,8 +58,8 @@ const OPTIONS: typeof REQUIREMENTS = {
   rpc: [[url], url, [url, "wss://rpc.example"], ["https://"], [[url]]],
   originRpc: [() => [], url, ["rpc"]],
   knownProviders: [[account], account, ["me"]],
-  rules: [undefined, testHash(1)],
-  draw: [undefined, "May raffle"],
+  rules: [undefined, testHash(2)],
+  draw: [undefined, "June raffle"],
 };
 
 test("each malformed or misplaced option is named", () => {

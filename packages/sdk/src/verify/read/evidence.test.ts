@@ -131,7 +131,10 @@ test("only a certificate with evidence has version 3, in a file and in a link", 
   const json = JSON.parse(encodeCertificate(lasting));
   assert.deepEqual([json.version, JSON.parse(encodeCertificate(chain.certificate)).version], [3, 1]);
   assert.deepEqual(parseCertificate(`#/certificate/${certificateLinkPart(lasting)}`), lasting);
-  assert.throws(() => parseCertificate(JSON.stringify({ ...json, version: 2 })), /version 2 has no evidence/);
+  assert.throws(
+    () => parseCertificate(JSON.stringify({ ...json, version: 2 })),
+    /fields that its version doesn't have/,
+  );
 });
 
 test("doesn't parse proofs that are empty, huge or not hex", () => {
