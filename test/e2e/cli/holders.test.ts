@@ -79,7 +79,7 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
     const check = ["check", file, "--program", "holder-rewards", "--origin", recipeFile, "--again", "--save", shown];
     const { code, stdout, stderr } = await runHere([...check, "--set", "total=50", "decimals=6"], home, passphrase);
     assert.equal(code, 0, stderr);
-    assert.match(`${stdout}`, /^Accepted by 3 of 3 providers on .* as the result of Holder rewards 1\.0\.$/m);
+    assert.match(`${stdout}`, /^Accepted by 3 of 3 providers on .* as the result of Holder rewards 1\.0\. Account /m);
     assert.match(`${stdout}`, /^The data is what the chain held at block \d+\. .* 3 in all\. .* contract's creation/m);
 
     const transfers = readFileSync(join(shown, "transfers.csv"), "utf8");

@@ -29,7 +29,7 @@ export async function runDraw(market: Market<"draw">): Promise<void> {
   const providers = market.providers.map(({ address }) => address).join(" ");
   const required = `--rules ${rules} --set winners=2 --not-before ${BEFORE_COMMITMENT} --provider ${providers}`;
   const { stdout } = await runCleanly(organizer, `${check} --again ${required}`);
-  assert.match(stdout, /^Accepted by .* as the result of Fair draw \d+\.\d+\.$/m);
+  assert.match(stdout, /^Accepted by .* as the result of Fair draw \d+\.\d+\. Account /m);
   assert.match(stdout, new RegExp(`round ${ROUND.round} of drand quicknet`));
 
   await organizer.fail(

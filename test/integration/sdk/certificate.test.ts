@@ -234,7 +234,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const { sentence } = await check(everything, { knownProviders: outvoted });
     assert.match(
       sentence,
-      /none of the providers that agreed is on your trust list; a provider on your trust list gave a different answer\.$/,
+      /none of the providers that agreed is on your trust list; a provider on your trust list gave a different answer\. Account /,
     );
     const requiring = async (providers: readonly Hex[]) =>
       (await check(everything, { accepts: { ...chain.domain, providers } })).verdict;

@@ -195,7 +195,7 @@ test("a reader who requires a draw accepts only that name, and only a beacon's s
   };
   assert.match(
     (await requireRules({})).sentence,
-    /1\.0, but the seed is from a test beacon, which anybody can predict\.$/,
+    /1\.0, but the seed is from a test beacon, which anybody can predict\. Account /,
   );
   for (const other of [{ name: "June" }, { chainId: 1 }, { requester: market.providers[0] }])
     assert.equal((await requireRules(other)).verdict, "refused");

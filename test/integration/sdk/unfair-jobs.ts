@@ -222,7 +222,7 @@ export const unfairJobs: readonly UnfairJob[] = [
     () => realDraw({}, { "list.csv": "name,tickets\nAda,1000\nGus,0\n" }),
     { isRealDraw: true },
   ),
-  unfair("the organizer decides a tied election", "everything", /organizer decided ties/, async () =>
+  unfair("the organizer decides a tied election", "everything", /haven't compared the settings \(.*ties/, async () =>
     js(
       { "stv.js": await (findProgram("stv") as Program).source(), "ballots.csv": "ballots,1\n5,Ada\n5,Gus\n" },
       { program: "stv.js", args: ["seats=1", "ties=Ada; Gus"] },
