@@ -45,7 +45,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await chooseFile(page, honest);
   const verdict = page.getByRole("region", { name: "Verdict" });
   const origin = page.getByRole("region", { name: "Origin of the data" });
-  await expect(verdict).toContainText("the requester chose the settings (total=50, decimals=6)");
+  await expect(verdict).toContainText(/you haven't compared .*total=50, decimals=6/);
   await page.getByRole("button", { name: "Compare with the announcement" }).click();
   await page.getByRole("button", { name: "I only have a hash or settings" }).click();
   await page.getByLabel("Announced settings").fill("total=500\ndecimals=6");
@@ -64,7 +64,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await page.getByRole("button", { name: "Check again" }).click();
   await expect(origin).toContainText(/The data is what the chain held at block \d+\./);
   await expect(origin).toContainText(new RegExp(`contract ${token.address} .* from block ${token.block} `, "i"));
-  await expect(page.getByText("Verified, except who ran it")).toBeVisible();
+  await expect(verdict).not.toContainText("origin wasn't checked");
   await expect(origin).toContainText("total supply and a sample of balances match");
   await savePicture(page, "origin-checked");
   await page.getByLabel("Your address").fill(holders[1]);

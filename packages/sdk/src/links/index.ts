@@ -1,6 +1,7 @@
 // For Quorate's own packages. Any release may change these.
 // Pages import all of this on demand, so it leaves out `runLink`, which would add the job engine to each.
 
+export { getNameKey } from "../chain/draws/draw-name.ts";
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "../chain/result-registry.ts";
 export { checkLink } from "../verify/check-link.ts";
 export { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";

@@ -1,8 +1,9 @@
 // What this browser remembers about announcement links, by the hash of their announcement.
-import type { Hex } from "viem";
+import { type Address, type Hex, isAddressEqual } from "viem";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
 
 const getSeenKey = (hash: Hex): string => `check/link/${hash}`;
+const getAccountsKey = (nameKey: Hex): string => `check/link-name/${nameKey}`;
 const getJobKey = (hash: Hex): string => `link-job/${hash}`;
 const getPublishingKey = (jobId: Hex): string => `quorate.publishing/${jobId}`;
 
@@ -17,6 +18,16 @@ export function readSeenAt(hash: Hex): Promise<number | undefined> {
 /** Without storage, the reader can still give a date. */
 export function saveSeenAt(hash: Hex, seenAt: number): Promise<void> {
   return writeSetting(getSeenKey(hash), seenAt).catch(() => undefined);
+}
+
+/** Remembers whose link has a name, and returns the other accounts that this browser has seen with it. */
+export async function noteLinkAccount(nameKey: Hex, account: Address): Promise<readonly Address[]> {
+  const key = getAccountsKey(nameKey);
+  const seen = (await readSetting<readonly Address[]>(key).catch(() => undefined)) ?? [];
+  const others = seen.filter((each) => !isAddressEqual(each, account));
+
+  if (others.length === seen.length) await writeSetting(key, [...seen, account]).catch(() => undefined);
+  return others;
 }
 
 /** The first job ID of the last run that was started for a link. */

@@ -1,22 +1,29 @@
+import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs/internal";
 import type { CertificateAccepts } from "@quorate/sdk";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import { type ReactNode, useMemo, useState } from "react";
 import { type Address, isAddress } from "viem";
+import { explain } from "../lib/explain.ts";
 import { useTask } from "../lib/use-task.ts";
-import { Button, Checkbox, Dialog, Disclosure, ErrorNote, TextField } from "../ui/index.ts";
+import { Button, Checkbox, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
 import { TableChoice } from "./table-choice.tsx";
+import { type TakenLink, takeLink } from "./take-link.ts";
 
 /** What a reader requires of a job. */
 export type Requirements = Pick<
   CertificateAccepts,
   "requester" | "rules" | "settings" | "engine" | "notBefore" | "table"
->;
+> & {
+  /** A link has the account and the rules, so it only comes with a time and a table. */
+  readonly link?: TakenLink;
+};
 
 const EMPTY = { announcement: "", requester: "", rules: "", settings: "", engine: "", notBefore: "" };
 
 const PROBLEMS = {
-  incomplete: "Paste the whole announcement and nothing else, from “Quorate announcement” to the end of its hash.",
+  incomplete:
+    "Paste the link. Or paste a whole announcement and nothing else, from “Quorate announcement” to the end of its hash.",
   altered: "Its words don't match its hash, so it was changed or damaged. Copy it again from where it was published.",
   unknownProgram: "It names a program that this version of the app doesn't have.",
 } as const;
@@ -26,6 +33,7 @@ export default function AnnouncementForm({
   isOpen,
   hasData,
   hasNote,
+  isDrawJob,
   onCompare,
   onClose,
 }: {
@@ -34,14 +42,16 @@ export default function AnnouncementForm({
   readonly hasData: boolean;
   /** Whether the job says how its table was read. One that doesn't can't have followed a mapping. */
   readonly hasNote: boolean;
+  readonly isDrawJob: boolean;
   readonly onCompare: (required: Requirements) => void;
   readonly onClose: () => void;
 }): ReactNode {
   const [typed, setTyped] = useState(EMPTY);
   const [table, setTable] = useState<File>();
+  const [linkFile, setLinkFile] = useState<{ readonly name: string; readonly link: TakenLink }>();
   const [skipsTable, setSkipsTable] = useState(false);
   const { run, error } = useTask();
-  const { required, errors, isDraw, withoutTable } = useMemo(() => parseForm(typed), [typed]);
+  const { required, errors, isDraw, withoutTable } = useMemo(() => parseForm(typed, linkFile?.link), [typed, linkFile]);
   const canSkipTable = hasNote && !hasData && withoutTable !== undefined && withoutTable !== required?.rules;
 
   const bind = (name: keyof typeof EMPTY) => ({
@@ -55,7 +65,22 @@ export default function AnnouncementForm({
     onClose();
   };
 
-  const hasText = typed.announcement.trim() !== "";
+  const takeFile = async (file: File): Promise<void> => {
+    const link = takeLink(await file.text());
+    if (link === undefined)
+      throw new FatalError("FORM_INCOMPLETE", "That isn't a link's file. Download it on the link's page.");
+    setLinkFile({ name: file.name, link });
+  };
+
+  const isEmpty = typed.announcement.trim() === "" && linkFile === undefined;
+  const isCountAsText = !isEmpty && required?.rules !== undefined && !isDraw;
+  const accountField = (
+    <TextField
+      label="The organizer's account"
+      hint="A count's announcement as text names none. Without it, anyone's count passes."
+      {...bind("requester")}
+    />
+  );
   const timeField = (
     <TextField
       label="When did you first see the draw announced?"
@@ -67,29 +92,42 @@ export default function AnnouncementForm({
 
   return (
     <Dialog title="Compare" isOpen={isOpen} onClose={onClose}>
-      <TextField
-        label="The organizer's announcement"
-        hint="If you were given a link, open that instead. Paste the text that was published before the vote or the draw. One that only came with the result proves nothing."
-        rows={5}
-        {...bind("announcement")}
-      />
-      {isDraw && timeField}
+      {linkFile === undefined ? (
+        <TextField
+          label="The organizer's link"
+          hint="Take it from the post before the vote or the draw. One that only came with the result proves nothing. An announcement as text works too."
+          rows={3}
+          {...bind("announcement")}
+        />
+      ) : (
+        <p className="row-apart">
+          <code>{linkFile.name}</code>
+          <Button isSmall kind="quiet" onPress={() => setLinkFile(undefined)}>
+            Remove
+          </Button>
+        </p>
+      )}
+      {isEmpty && (
+        <FileDrop
+          isCompact
+          label="Have the link's file? Drop it here."
+          button="Choose a file"
+          accept={[".json", "application/json"]}
+          onFiles={([file]) => file && void run(() => takeFile(file))}
+        />
+      )}
+      {(isDraw || (isDrawJob && required?.link !== undefined)) && timeField}
       {canSkipTable && (
         <Checkbox isSelected={skipsTable} onChange={setSkipsTable}>
           Skip the rules for columns and rows, which this certificate hides
         </Checkbox>
       )}
-      {!isDraw && (
-        <TextField
-          label="The organizer's account"
-          hint="A count's announcement as text names none. Without it, anyone's count passes."
-          {...bind("requester")}
-        />
-      )}
+      {isCountAsText && accountField}
       {hasData && <TableChoice file={table} onChange={setTable} />}
-      {!hasText && (
+      {isEmpty && (
         <Disclosure title="I only have a hash or settings" isOpenAtFirst={Object.values(typed).some(Boolean)}>
           <div className="stack">
+            {accountField}
             <TextField
               label="Rules hash"
               hint="A hash doesn't say what it stands for, so also read the certificate's details."
@@ -115,7 +153,10 @@ export default function AnnouncementForm({
   );
 }
 
-function parseForm(typed: typeof EMPTY): {
+function parseForm(
+  typed: typeof EMPTY,
+  fromFile: TakenLink | undefined,
+): {
   readonly required?: Requirements;
   readonly errors: Partial<Record<keyof typeof EMPTY, string | undefined>>;
   readonly isDraw?: boolean;
@@ -124,6 +165,13 @@ function parseForm(typed: typeof EMPTY): {
   const isTime = /^(2\d{3}-|$)/.test(typed.notBefore);
   const timeError = isTime ? undefined : "Check the year.";
   const notBefore = typed.notBefore === "" ? undefined : Date.parse(typed.notBefore) / 1_000;
+
+  try {
+    const link = fromFile ?? takeLink(typed.announcement);
+    if (link !== undefined) return { required: { link, notBefore }, errors: { notBefore: timeError } };
+  } catch (error) {
+    return { errors: { announcement: explain(error).message } };
+  }
 
   const requester = (typed.requester.trim() || undefined) as Address | undefined;
   const isAccount = requester === undefined || isAddress(requester, { strict: false });

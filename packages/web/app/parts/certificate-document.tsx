@@ -194,8 +194,10 @@ function Details({
 
   // A reader who copied the rules hash from here would only compare the job with itself.
   const listed = [...facts, ...ruleFacts].filter(({ id }) => id !== "rules" && !MAIN_FACTS.includes(id));
+  // A draw with a caveat is described there.
+  const hasDrawCaveat = caveats.some(({ id }) => id === "draw");
   const findings = steps
-    .filter(({ id, words }) => ["here", "draw"].includes(id) && !caveats.some((caveat) => caveat.words === words))
+    .filter(({ id }) => id === "here" || (id === "draw" && !hasDrawCaveat))
     .map(({ words }) => words);
 
   return (

@@ -2,6 +2,7 @@ import type { CheckedCertificate } from "@quorate/sdk";
 import { CircleAlert, CircleCheck, Info, TriangleAlert } from "lucide-react";
 import { type ReactNode, useEffect, useRef } from "react";
 import type { Tone } from "../ui/index.ts";
+import { AccountLine } from "./account-line.tsx";
 import styles from "./certificate-view.module.css";
 
 const icons = { good: CircleCheck, info: Info, warn: TriangleAlert, bad: CircleAlert } as const;
@@ -10,22 +11,22 @@ const icons = { good: CircleCheck, info: Info, warn: TriangleAlert, bad: CircleA
 export function CertificateVerdict({
   checked,
   hasTable,
-  isAnyAccount = false,
+  isLink,
   focusKey,
   children,
 }: {
   readonly checked: CheckedCertificate;
   /** The reader has compared it with the original table. */
   readonly hasTable: boolean;
-  /** The rules that the reader requires name no account. */
-  readonly isAnyAccount?: boolean;
+  /** It was checked under a link. */
+  readonly isLink: boolean;
   /** What the reader compared it with, if anything. */
   readonly focusKey: unknown;
   /** What the reader can do next. */
   readonly children: ReactNode;
 }): ReactNode {
-  const { verdict, sentence, caveats } = checked;
-  const { tone, title } = getHeadline(checked, isAnyAccount);
+  const { verdict, sentence, caveats, certificate } = checked;
+  const { tone, title } = getHeadline(checked);
   const isTableClaimed = !hasTable && checked.ruleFacts?.some(({ id }) => id === "tableRows");
   const Icon = icons[tone];
 
@@ -42,6 +43,7 @@ export function CertificateVerdict({
         <Icon size={22} aria-hidden />
         {title}
       </h2>
+      {verdict === "accepted" && certificate && <AccountLine account={certificate.request.requester} isLink={isLink} />}
       <p>{sentence}</p>
       {verdict === "accepted" && hasTable && <p>Your table yields the job's data.</p>}
       {tone === "good" && isTableClaimed && (
@@ -60,14 +62,10 @@ export function CertificateVerdict({
   );
 }
 
-function getHeadline(
-  { verdict, caveats, isIncomparable }: CheckedCertificate,
-  isAnyAccount: boolean,
-): { tone: Tone; title: string } {
+function getHeadline({ verdict, caveats, isIncomparable }: CheckedCertificate): { tone: Tone; title: string } {
   if (isIncomparable) return { tone: "info", title: "Something is missing" };
   if (verdict === "refused") return { tone: "bad", title: "Don't rely on it" };
   if (verdict !== "accepted") return { tone: "warn", title: "Not checked yet" };
-  if (caveats.length === 0 && isAnyAccount) return { tone: "info", title: "Verified, except who ran it" };
   if (caveats.length === 0) return { tone: "good", title: "Verified" };
 
   // Hidden data is the owner's choice, and changes nothing that's shown.

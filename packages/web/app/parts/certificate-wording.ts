@@ -17,6 +17,8 @@ export const wording: CertificateWording = {
   ...certificateWording,
   locale,
   readyProgram: nameProgram,
+  // The verdict shows the account on a line of its own.
+  account: { link: () => "", required: () => "", open: () => "" },
   again: { ...certificateWording.again, unfinished: certificateWording.again.browserFault },
   caveats: {
     ...caveats,

@@ -15,21 +15,24 @@ import { wording } from "./certificate-wording.ts";
 const OriginNote = lazy(() => import("./origin-note.tsx"));
 
 /** Checks a certificate against a network's chain, and shows it if it's accepted. The SDK makes the whole verdict. */
-export function CheckedView({
+export function CheckedView<Checked extends CheckedCertificate>({
   network,
   check,
   required,
   link,
   renderVerdict,
+  errorAction,
 }: {
   readonly network: NetworkConfig;
   /** Gets this reader's market, endpoints and known providers. */
-  readonly check: (options: CheckCertificateOptions) => Promise<CheckedCertificate>;
+  readonly check: (options: CheckCertificateOptions) => Promise<Checked>;
   /** Stands for whatever else `check` requires. */
   readonly required: string;
   /** Printed as a QR code. */
   readonly link: string | undefined;
-  readonly renderVerdict: (checked: CheckedCertificate, retryButton: ReactNode) => ReactNode;
+  readonly renderVerdict: (checked: Checked, retryButton: ReactNode) => ReactNode;
+  /** What else the reader can do if the check fails. */
+  readonly errorAction?: ReactNode;
 }): ReactNode {
   const { networks } = useSession();
   const { chainId, market, rpc, name } = network;
@@ -49,7 +52,7 @@ export function CheckedView({
 
   // A certificate may be too long for a cache key.
   const id = useId();
-  const query = useQuery<CheckedCertificate>({
+  const query = useQuery<Checked>({
     queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs, extra, required],
     enabled: trust.isLoaded,
     retry: false,
@@ -62,7 +65,13 @@ export function CheckedView({
       return check({ accepts: { chainId, market }, knownProviders, rpc, originRpc, again, wording, signal });
     },
   });
-  if (query.error !== null) return <ErrorNote error={query.error} onRetry={() => void query.refetch()} />;
+  if (query.error !== null) {
+    return (
+      <ErrorNote error={query.error} onRetry={() => void query.refetch()}>
+        {errorAction}
+      </ErrorNote>
+    );
+  }
   if (query.data === undefined) return <Wait>Comparing it with the chain of {name}</Wait>;
 
   const checked = query.data;

@@ -15,6 +15,8 @@ import { expect, test } from "./fixtures.ts";
 const NAMES = Array.from({ length: 500 }, (_, n) => `Entrant ${n + 1}`);
 const CANDIDATES = ["Harbor", "Park", "Tower"];
 const PAY = /^Pay .+ and start$/;
+const SAVE = "Save the certificate, with your data";
+const NAMESAKE = "another account's link with this name";
 const PUBLISHED = "Your link shows this result";
 
 /** A form's export, with so many rows of each ranking. */
@@ -39,6 +41,22 @@ async function startOtherRelay({ network: { chainId, market } }: ScriptedMarket)
       await rm(dataDir, { recursive: true, force: true });
     },
   };
+}
+
+async function download({ page, press }: Phone, button: string): Promise<string> {
+  const started = page.waitForEvent("download");
+  await press(button);
+  return await readFile(await (await started).path(), "utf8");
+}
+
+/** Opens a certificate's file on the Check page, and then the form that compares it. */
+async function startComparing(reader: Phone, certificate: string): Promise<void> {
+  await reader.open("#/check");
+  await reader.page.reload();
+  await expect(reader.page.getByLabel("Or paste it")).toBeVisible();
+  await reader.drop(certificate, "certificate.json");
+  await reader.press("Compare with the announcement");
+  await expect(reader.page.getByLabel("The organizer's link")).toBeVisible();
 }
 
 async function saveReadmePicture(page: Page): Promise<void> {
@@ -104,7 +122,7 @@ test("a draw of 500 names is one link, from its rules to its winners", async ({ 
   await organizer.leave();
 
   await reader.page.reload();
-  await expectVerdict(reader, "good", `Account ${account} ran it`);
+  await expectVerdict(reader, "good", `Account ${account}`);
   await expect(reader.verdict).toContainText("had to be public before 15 September 2023 at 10:50 UTC");
   await reader.page.getByLabel("Find my name").fill("entrant 500");
   await assertAccessible(reader.page, "a link's winners");
@@ -204,11 +222,12 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await stranger.press("Go on without this link");
   await stranger.page.getByRole("textbox", { name: "Name of the election" }).fill("Design vote");
   await stranger.press("Create the link");
-  await expect(stranger.button("Copy the link")).toBeVisible();
+  const imitation = await stranger.copy("Copy the link");
   await stranger.drop(makeExport({ "3,2,1": 500 }));
   await stranger.press("Trust the founding providers");
   await stranger.press(PAY);
   await expect(stranger.page.getByText(PUBLISHED)).toBeVisible();
+  const strangersCount = await download(stranger, SAVE);
   await stranger.leave();
   await reader.page.reload();
   await expect(reader.page.getByText("No result yet.")).toBeVisible();
@@ -224,14 +243,61 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await look(organizer.page, "link-count-pay");
   await organizer.press(PAY);
   await expect(organizer.page.getByText(PUBLISHED)).toBeVisible();
+  const count = await download(organizer, SAVE);
 
   await reader.page.reload();
   await expect(reader.page.getByText(/^Park is elected/)).toBeInViewport();
-  await expectVerdict(reader, "good", `Account ${announcer.account} ran it`);
+  await expectVerdict(reader, "good", `Account ${announcer.account}`);
   await expect(reader.page.getByRole("figure")).toBeVisible();
   await assertAccessible(reader.page, "a link's count");
   await look(reader.page, "link-count-result");
   await saveReadmePicture(reader.page);
+
+  // The organizer counts other ballots under the same rules, and never records that.
+  await organizer.open(link.replace("#/link/", "#/request?link="));
+  await expect(organizer.button("Add your table")).toBeVisible();
+  await organizer.drop(makeExport({ "3,2,1": 400 }));
+  await expect(organizer.page.getByText("can reveal how someone voted")).toBeVisible();
+  await organizer.press("Go on without this link");
+  await organizer.press(PAY);
+  const unrecordedCount = await download(organizer, SAVE);
+
+  const observer = await openBrowser();
+  const compareWithLink = async (certificate: string, text: string): Promise<void> => {
+    await startComparing(observer, certificate);
+    await observer.page.getByLabel("The organizer's link").fill(text);
+    await observer.press("Compare");
+  };
+  const post = `Our vote: ${link.slice(0, -20)}\n${link.slice(-20)}?utm_source=mail See you there!`;
+  await compareWithLink(count, post);
+  await expectVerdict(observer, "good", `Account ${announcer.account}`);
+  await look(observer.page, "certificate-with-link");
+
+  await observer.page.getByRole("link", { name: "Open the link" }).click();
+  const linkFile = await download(observer, "Download its file");
+  await startComparing(observer, count);
+  await look(observer.page, "certificate-compare");
+  await observer.drop(linkFile, "link.json");
+  await expect(observer.page.getByText("link.json")).toBeVisible();
+  await observer.press("Compare");
+  await expectVerdict(observer, "good", `Account ${announcer.account}`);
+
+  await compareWithLink(strangersCount, link);
+  await expectVerdict(observer, "bad", stranger.account as string);
+  await compareWithLink(unrecordedCount, link);
+  await expectVerdict(observer, "bad", /record/);
+
+  // An imitation is verified under its own link, so only the account and the warning tell them apart.
+  await expect(observer.page.getByText(NAMESAKE)).toBeHidden();
+  await compareWithLink(strangersCount, imitation);
+  await expect(observer.verdict).toContainText(NAMESAKE);
+  await observer.open("#/check");
+  await observer.page.reload();
+  await observer.page.getByLabel("Or paste it").fill(post);
+  await observer.press("Check it");
+  await expect(observer.page.getByText(NAMESAKE)).toBeInViewport();
+  await look(observer.page, "link-count-namesake");
+  await observer.leave();
 
   await organizer.open(link);
   await organizer.page.getByRole("link", { name: "Count again" }).click();
@@ -255,14 +321,12 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
 
   const german = await openBrowser({ language: "de" });
   await german.open(link);
-  await expect(german.page.getByText(/Das Konto 0x\w+ hat/)).toHaveCount(2);
+  await expect(german.page.getByText(/^Konto 0x\w+$/)).toHaveCount(2);
   await look(german.page, "link-count-german");
   await german.leave();
 
   // Its file brings it back to a server that doesn't have it.
-  const download = reader.page.waitForEvent("download");
-  await reader.press("Download its file");
-  const file = await readFile(await (await download).path(), "utf8");
+  const file = await download(reader, "Download its file");
   await reader.leave();
 
   await using empty = await startOtherRelay(market);

@@ -101,7 +101,7 @@ test("a draw of seven typed names ends green for a reader who saw its announceme
   await look(reader.page, "draw-amber");
 
   await reader.press("Compare with the announcement");
-  const pasted = reader.page.getByLabel("The organizer's announcement");
+  const pasted = reader.page.getByLabel("The organizer's link");
   await pasted.fill(announcement.replace("Winners: 3", "Winners: 1"));
   await expect(reader.page.getByText("Its words don't match its hash")).toBeVisible();
   await expect(reader.button("Compare")).toBeDisabled();
@@ -205,12 +205,12 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   const reader = await openPhone(visit);
   const certificate = reader.page.getByRole("article");
   await reader.open(link);
-  await expectVerdict(reader, "warn", "the requester chose");
+  await expectVerdict(reader, "warn", "you haven't compared");
   await look(reader.page, "count-amber");
   await reader.press("Compare with the announcement");
-  await reader.page.getByLabel("The organizer's announcement").fill(announcement);
+  await reader.page.getByLabel("The organizer's link").fill(announcement);
   await reader.press("Compare");
-  await expectVerdict(reader, "info", "they name no account, so anyone could have run this job");
+  await expectVerdict(reader, "warn", "names no account, so anyone could have run this job");
   await look(reader.page, "count-any-account");
   await reader.press("Change the comparison");
   await reader.page.getByLabel("The organizer's account").fill(parseCertificate(link).request.requester);
@@ -251,7 +251,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   const outsider = await openPhone(visit);
   await outsider.open(linkWithoutData);
   await outsider.press("Compare with the announcement");
-  await outsider.page.getByLabel("The organizer's announcement").fill(announcement);
+  await outsider.page.getByLabel("The organizer's link").fill(announcement);
   await outsider.press("Compare");
   await expectVerdict(outsider, "info", "Can't compare.");
   await outsider.press("Change the comparison");

@@ -1,6 +1,5 @@
 import { personLike } from "@quorate/proofs/internal";
 import type { AcceptedReceipts } from "@quorate/receipt-check";
-import type { LinkSource } from "@quorate/sdk/internal/links";
 import { isHandoverSecret } from "@quorate/wire/internal";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, useMemo, useState } from "react";
@@ -10,7 +9,6 @@ import { navigate } from "wouter/use-hash-location";
 import type { NetworkConfig } from "../../../src/config.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { knownKeys, knownVerifiers } from "../../connection/verifiers.ts";
-import { blocksFromFiles } from "../../data/links.ts";
 import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
@@ -72,12 +70,17 @@ function Take(): ReactNode {
   const [certificate, setCertificate] = useState<string>();
   const take = async (given: string): Promise<void> => {
     try {
-      if (/^\S*#\/link\/\S*$|^\{\s*"type":\s*"quorate-link"/.test(given.trim())) {
-        await openAnnouncement(given);
+      const [{ takeLink }, { isCertificateLink }] = await Promise.all([
+        import("../../parts/take-link.ts"),
+        import("../../parts/certificate-link.ts"),
+      ]);
+      const link = takeLink(given);
+      if (link !== undefined) {
+        navigate(link.route.slice(1));
         return;
       }
       // Links to certificates are packed in a way of their own.
-      if (/^\S*#\/certificate\/\S+$/.test(given.trim())) {
+      if (isCertificateLink(given)) {
         setCertificate(given);
         return;
       }
@@ -130,15 +133,6 @@ function Take(): ReactNode {
       </div>
     </Card>
   );
-}
-
-/** Opens an announcement's link on this site, whichever server it names, or its file. */
-async function openAnnouncement(text: string): Promise<void> {
-  const { formatLinkPart, isLinkFile, parseLink, parseLinkFile } = await import("@quorate/sdk/internal/links");
-  const source: LinkSource = isLinkFile(text) ? parseLinkFile(text) : parseLink(text);
-
-  if (source.blocks !== undefined) blocksFromFiles.set(source.hash, source.blocks);
-  navigate(routes.link(formatLinkPart(source)).slice(1));
 }
 
 /** The timeout for fetching a short link's content from the relays. */

@@ -12,8 +12,10 @@ import { lazy, type ReactNode, Suspense } from "react";
 import { useParams } from "wouter";
 import { type Session, useSession } from "../../connection/index.ts";
 import { blocksFromFiles, readSeenAt, saveSeenAt } from "../../data/links.ts";
+import { AccountLine } from "../../parts/account-line.tsx";
 import { LinkRules } from "../../parts/link-rules.tsx";
 import { LinkSharing } from "../../parts/link-sharing.tsx";
+import { NamesakeWarning } from "../../parts/namesake-warning.tsx";
 import { UnpublishedJob } from "../../parts/unpublished-job.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Card, Disclosure, ErrorNote, Moment, Note, Page, Wait } from "../../ui/index.ts";
@@ -67,6 +69,7 @@ export default function LinkPage(): ReactNode {
   const { announcement, results } = opened;
   return (
     <Page width={results.length > 1 ? "wide" : "narrow"} title={announcement.name}>
+      <NamesakeWarning announcement={announcement} />
       <UnpublishedJob opened={opened} />
       {results.length === 0 ? (
         <>
@@ -111,24 +114,21 @@ async function loadLink({ jobs: client, relays }: Session, part: string, signal:
   return { opened, seenAt };
 }
 
-function NoResult({ opened: { lockedAt } }: { readonly opened: OpenedLink }): ReactNode {
-  if (lockedAt !== undefined) {
-    return (
-      <Note>
+function NoResult({ opened: { lockedAt, announcement } }: { readonly opened: OpenedLink }): ReactNode {
+  return (
+    <Note>
+      <AccountLine account={announcement.requester} isLink />
+      {lockedAt === undefined ? (
+        <p>
+          <strong>No result yet.</strong> It will appear on this page, so keep the link. Only this account can add one,
+          and these rules can't change.
+        </p>
+      ) : (
         <p>
           <strong>The list was locked on</strong> <Moment at={lockedAt} />. The winners will appear here once the
           organizer publishes them.
         </p>
-      </Note>
-    );
-  }
-
-  return (
-    <Note>
-      <p>
-        <strong>No result yet.</strong> It will appear on this page, so keep the link. Only the account below can add
-        one, and these rules can't change.
-      </p>
+      )}
     </Note>
   );
 }

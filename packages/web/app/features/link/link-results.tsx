@@ -95,7 +95,7 @@ function FoundResult({
         required={JSON.stringify([states, seenAt, input?.id])}
         link={toAppUrl(routes.link(formatLinkPart(opened.link)))}
         renderVerdict={(checked, retryButton) => (
-          <CertificateVerdict checked={checked} hasTable={table !== undefined} focusKey={input}>
+          <CertificateVerdict checked={checked} isLink hasTable={table !== undefined} focusKey={input}>
             {retryButton}
           </CertificateVerdict>
         )}
