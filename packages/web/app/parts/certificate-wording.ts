@@ -17,8 +17,9 @@ export const wording: CertificateWording = {
   ...certificateWording,
   locale,
   readyProgram: nameProgram,
-  // The verdict shows the account on a line of its own.
+  // The verdict shows the account on a line of its own, and has a button to compare with a link.
   account: { link: () => "", required: () => "", open: () => "" },
+  compareWithLink: "",
   again: { ...certificateWording.again, unfinished: certificateWording.again.browserFault },
   caveats: {
     ...caveats,

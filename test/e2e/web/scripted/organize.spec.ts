@@ -255,6 +255,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await outsider.press("Compare");
   await expectVerdict(outsider, "info", "Can't compare.");
   await outsider.press("Change the comparison");
+  await outsider.page.getByLabel("The organizer's account").fill(parseCertificate(link).request.requester);
   await outsider.page.getByText("Skip the rules for columns and rows").click();
   await look(outsider.page, "count-hidden-data");
   await outsider.press("Compare");

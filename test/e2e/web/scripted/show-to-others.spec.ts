@@ -41,7 +41,7 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   await expect(getVerdict(stranger.page)).toContainText("the program is hidden and could have printed anything.");
   await expect(getVerdict(stranger.page)).toHaveAttribute("data-tone", "warn");
   // A hidden program could print a verdict, so the flaw is named above its result.
-  await expect(stranger.page.locator("article > header + * > h2 + p")).toHaveText(
+  await expect(stranger.page.locator("article > header + * > h2 + div + p")).toHaveText(
     /^Accepted by .*, but the program is hidden/,
   );
   await expect(
