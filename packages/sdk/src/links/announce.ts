@@ -5,8 +5,9 @@ import { readCommitment } from "../chain/draws/registry.ts";
 import { readResultRecords, requireRegistry } from "../chain/result-registry.ts";
 import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "../verify/parse/announcement.ts";
 import { generateLinkKey } from "../verify/parse/link.ts";
+import { type LinkBlocks, listBlocks } from "../verify/parse/link-blocks.ts";
 import { seal } from "../verify/parse/seal.ts";
-import { type LinkBlocks, type LinkClient, listBlocks, type OpenedLink } from "../verify/read/read-link.ts";
+import type { LinkClient, OpenedLink } from "../verify/read/read-link.ts";
 
 type Call = { readonly signal?: AbortSignal | undefined };
 

@@ -6,15 +6,14 @@ export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "../chain/re
 export { checkLink } from "../verify/check-link.ts";
 export { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
 export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "../verify/parse/link.ts";
+export type { LinkBlocks, LinkSource } from "../verify/parse/link-blocks.ts";
 export { encodeLinkFile, isLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
 export { isRewardAnnouncement } from "../verify/parse/reward-announcement.ts";
 export {
   fetchLinkContent,
   getKeptUntil,
-  type LinkBlocks,
   type LinkClient,
   type LinkResult,
-  type LinkSource,
   type OpenedLink,
   openLink,
 } from "../verify/read/read-link.ts";

@@ -14,7 +14,7 @@ import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } fro
 import { scriptPackage } from "../testing/script-package.ts";
 import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
 import { organizerWording as warnings } from "./organizer-wording.ts";
-import { isDataPublic, planResult } from "./plan-result.ts";
+import { isDataPublic, planResult, requireLockedList } from "./plan-result.ts";
 
 const TEST_BEACON = warnings.caveat("the seed is from a test beacon, which anybody can predict");
 const { requester } = market;
@@ -165,4 +165,26 @@ test("data is hidden if it only fits a link without the result", async () => {
     showsData: false,
     warnings: [warnings.tooLarge, TEST_BEACON],
   });
+});
+
+test("a link's winners only answer a call with the list that was locked", async () => {
+  const [locked, other] = [await buildTrial("Ada\nBela"), await buildTrial("Cy\nDev")];
+  const lockDigest = getDrawDigest(toFixedDraw(locked, ["seed", "from"]), "drand quicknet");
+  const opened = { ...buildLink(RAFFLE), lockDigest };
+
+  requireLockedList(opened, locked);
+  assert.throws(() => requireLockedList(opened, other), { code: "LINK_RULES_DIFFER" });
+});
+
+test("an organizer is warned of other draws, and of data that a link hides by default", async () => {
+  const { warnings: list } = await planResult(
+    { ...buildLink(RAFFLE), otherDraws: 2 },
+    { requester, pkg: await buildTrial("ada@club.example\nBela") },
+  );
+
+  const clauses = ["the data is hidden", "this account has also locked 2 other draws"];
+  assert.deepEqual(
+    list.filter((warning) => warning !== TEST_BEACON),
+    clauses.map(warnings.caveat),
+  );
 });

@@ -6,9 +6,11 @@ import {
   FatalError,
   MAX_BLOCK_BYTES,
   type Package,
+  utf8,
 } from "@quorate/core/internal";
-import { settingsOf } from "@quorate/programs/internal";
+import { type FixedDraw, type Program, settingsOf } from "@quorate/programs/internal";
 import type { Address } from "viem";
+import { getBeacons } from "../chain/draws/beacons.ts";
 import { getDrawDigest } from "../chain/draws/registry.ts";
 import { MAX_RESULTS } from "../chain/result-registry.ts";
 import { identifyProgram } from "../programs/identify/identify-program.ts";
@@ -18,6 +20,8 @@ import { toFixedDraw } from "../programs/to-fixed-draw.ts";
 import { hasAnnouncedName } from "../verify/compare/link.ts";
 import { type Failure, isFailure, refused } from "../verify/findings.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
+import { toBase64 } from "../verify/parse/certificate.ts";
+import { packContents } from "../verify/parse/certificate-link.ts";
 import { deflate, MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
 import { predictCaveats } from "../verify/predict.ts";
 import { type LinkResult, type OpenedLink, requireKnownResults } from "../verify/read/read-link.ts";
@@ -68,12 +72,12 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   requireKnownResults(opened);
   if (isDraw(announcement.program)) requireBeacon(opened, pkg);
   if (results.length >= MAX_RESULTS) throw linkFull();
-  if (!(await fitsLink([output])))
+  if (!(await fitsLink(output)))
     throw new FatalError("LINK_FULL", "This result is too large for a link. You haven't paid. Share it as a file.");
 
   const isCount = announcement.program.name === "stv";
   const wantsData = (isCount ? undefined : job.showsData) ?? isDataPublic(pkg);
-  const showsData = wantsData && (await fitsLink([output, ...listData(pkg)]));
+  const showsData = wantsData && (await fitsLink(output, listData(pkg)));
   const caveats = showsData ? withData : await predictCaveats(opened, { ...planned, isWhole: false });
   if (isFailure(caveats)) throw rulesDiffer(caveats);
 
@@ -117,17 +121,33 @@ export function linkFull(): FatalError {
   return new FatalError("LINK_FULL", `A link shows at most ${MAX_RESULTS} results. Announce a new one.`);
 }
 
+/**
+ * A link's winners come from the list that was locked, so they're no answer to a call with another one.
+ *
+ * @throws FatalError `LINK_RULES_DIFFER`
+ */
+export function requireLockedList({ announcement, lockDigest }: OpenedLink, pkg: Package): void {
+  if (lockDigest === undefined) return;
+
+  const draw = toLockedDraw(announcement.program, pkg);
+  if (getBeacons(announcement.chainId).some(({ name }) => getDrawDigest(draw, name) === lockDigest)) return;
+  throw new FatalError(
+    "LINK_RULES_DIFFER",
+    "This link's draw was held with another list, and can't be repeated. Nothing was paid. Open the link to see its winners.",
+  );
+}
+
 /** A lock can't be changed, and an earlier command may have made it for a block's seed. */
 function requireBeacon({ announcement, lockDigest }: OpenedLink, pkg: Package): void {
-  const later = announcement.program.options.filter(({ comesLater }) => comesLater !== undefined);
-  const draw = toFixedDraw(
-    pkg,
-    later.map(({ name }) => name),
-  );
-
+  const isByBlock = lockDigest === getDrawDigest(toLockedDraw(announcement.program, pkg), "block");
   const hasSeed = settingsOf(pkg.manifest.args).seed !== PLACEHOLDERS.number;
-  if (lockDigest === getDrawDigest(draw, "block") || (hasSeed && !hasAnnouncedName(announcement, pkg)))
+  if (isByBlock || (hasSeed && !hasAnnouncedName(announcement, pkg)))
     throw rulesDiffer(refused({ code: "linkDrawName" }));
+}
+
+function toLockedDraw({ options }: Program, pkg: Package): FixedDraw {
+  const later = options.filter(({ comesLater }) => comesLater !== undefined).map(({ name }) => name);
+  return toFixedDraw(pkg, later);
 }
 
 function isSame(
@@ -145,10 +165,14 @@ function isSame(
   return own.length === other.length && own.every((bytes, at) => equalBytes(bytes, other[at] as Uint8Array));
 }
 
-async function fitsLink(contents: readonly Uint8Array[]): Promise<boolean> {
-  const bytes = concatBytes(...contents);
+/** Packs the contents as a link's certificate does, where text in other alphabets stays base64. */
+async function fitsLink(output: Uint8Array, data: readonly Uint8Array[] = []): Promise<boolean> {
+  const bytes = concatBytes(...data);
   // As JSON, they can grow.
-  return 2 * bytes.length < MAX_INFLATED_BYTES && (await deflate(bytes)).length < MAX_CONTENT_BYTES;
+  if (2 * (output.length + bytes.length) >= MAX_INFLATED_BYTES) return false;
+
+  const json = packContents({ result: toBase64(output), bytes: toBase64(bytes) });
+  return (await deflate(utf8(JSON.stringify(json)))).length < MAX_CONTENT_BYTES;
 }
 
 function listData({ manifest, files }: Package): readonly Uint8Array[] {

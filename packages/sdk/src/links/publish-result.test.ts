@@ -13,8 +13,9 @@ import { memoryRelays } from "../testing/memory-relays.ts";
 import { COUNT } from "../testing/opened-link.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
 import { getShows } from "../verify/parse/certificate.ts";
+import { listBlocks } from "../verify/parse/link-blocks.ts";
 import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
-import { listBlocks, type OpenedLink, openLink } from "../verify/read/read-link.ts";
+import { type OpenedLink, openLink } from "../verify/read/read-link.ts";
 import { announce } from "./announce.ts";
 import { keepLink, publishResult } from "./publish-result.ts";
 

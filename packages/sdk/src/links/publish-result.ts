@@ -25,14 +25,12 @@ import { compareJob } from "../verify/compare/compare-job.ts";
 import { isFailure, refused } from "../verify/findings.ts";
 import { type Certificate, certificateToJson } from "../verify/parse/certificate.ts";
 import { packContents } from "../verify/parse/certificate-link.ts";
+import { type LinkBlocks, type LinkSource, listBlocks } from "../verify/parse/link-blocks.ts";
 import { parseJob, toShownJob } from "../verify/parse/parse-job.ts";
 import { seal } from "../verify/parse/seal.ts";
 import {
   getKeptUntil,
-  type LinkBlocks,
   type LinkClient,
-  type LinkSource,
-  listBlocks,
   type OpenedLink,
   openLink,
   requireKnownResults,

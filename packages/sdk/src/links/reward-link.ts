@@ -6,15 +6,10 @@ import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { type ResultRecord, readResultRecords } from "../chain/result-registry.ts";
 import type { Link } from "../verify/parse/link.ts";
+import type { LinkSource } from "../verify/parse/link-blocks.ts";
 import { parseRewardAnnouncement, type RewardAnnouncement } from "../verify/parse/reward-announcement.ts";
 import { unseal } from "../verify/parse/seal.ts";
-import {
-  fetchBlock,
-  fetchLinkContent,
-  type LinkClient,
-  type LinkSource,
-  requireMarket,
-} from "../verify/read/read-link.ts";
+import { fetchBlock, fetchLinkContent, type LinkClient, requireMarket } from "../verify/read/read-link.ts";
 import { type DistributorState, readDistributor } from "./rewards/read-distributor.ts";
 
 /** The input of `reward-root`, for the standard tree. */

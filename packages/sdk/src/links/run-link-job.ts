@@ -17,8 +17,9 @@ import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
 import { withJob } from "../jobs/with-job.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
 import { parseLink } from "../verify/parse/link.ts";
+import type { LinkSource } from "../verify/parse/link-blocks.ts";
 import { encodeLinkFile, isLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
-import { getKeptUntil, type LinkSource, type OpenedLink, openLink } from "../verify/read/read-link.ts";
+import { getKeptUntil, type OpenedLink, openLink } from "../verify/read/read-link.ts";
 import {
   getJobNoteKey,
   getLinkKey,
@@ -29,7 +30,7 @@ import {
   saveJobNote,
 } from "./link-notes.ts";
 import { findResult, planLinkJob, publishLinkJob, replanLinkJob } from "./link-steps.ts";
-import { isDataPublic, type PlannedJob, type ResultPlan } from "./plan-result.ts";
+import { isDataPublic, type PlannedJob, type ResultPlan, requireLockedList } from "./plan-result.ts";
 import { keepLink } from "./publish-result.ts";
 import type { LinkChoice, LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";
 
@@ -98,12 +99,17 @@ async function runLocked(
   const pkg = toPackage(draft.package);
 
   const note = await readJobNote(notes, getJobNoteKey(pkg));
-  const showsData = parseShows(opened, pkg, shows) ?? note?.showsData;
+  const paidJobId = note && (await findPaidJob({ client, options }, note.jobId));
+  // A call that was declined agreed to show nothing.
+  const isNoteBinding = paidJobId !== undefined || note?.showsData === false;
+  const showsData = parseShows(opened, pkg, shows) ?? (isNoteBinding ? note?.showsData : undefined);
   const job = { requester: requireAccount(client.client).address, pkg, showsData };
   const run: LinkRun = { client, source, notes, job, options, warn, plan: await planLinkJob(opened, job) };
-  if (run.plan.published !== undefined) return await keepPublished(run, opened, run.plan.published);
+  if (run.plan.published !== undefined) {
+    requireLockedList(opened, pkg);
+    return await keepPublished(run, opened, run.plan.published);
+  }
 
-  const paidJobId = note && (await findPaidJob(run, note.jobId));
   const published = findResult(opened, paidJobId);
   if (published !== undefined) return await keepPublished(run, opened, published);
   if (paidJobId !== undefined) return await followJob(run, (call) => continueJob(client, paidJobId, call));
@@ -228,7 +234,10 @@ async function describePaidJobs(run: LinkRun, opened: OpenedLink): Promise<reado
 }
 
 /** The latest job of a run that has its result or may still get one. Undefined if it's unpaid, or has failed for good. */
-async function findPaidJob({ client, options }: LinkRun, jobId: Hex): Promise<Hex | undefined> {
+async function findPaidJob(
+  { client, options }: Pick<LinkRun, "client" | "options">,
+  jobId: Hex,
+): Promise<Hex | undefined> {
   const run = await findRun(client.runStore, jobId);
   const [first, last] = [run?.attempts[0], run?.attempts.at(-1)];
   if (first === undefined || last === undefined) return undefined;
@@ -286,6 +295,11 @@ function parseShows({ announcement }: OpenedLink, pkg: Package, shows: LinkChoic
     throw new FatalError(
       "LINK_RULES_DIFFER",
       "These ballots could identify voters, and the link didn't announce them as public, so it can't show everything.",
+    );
+  if (shows === "program" && announcement.program.name === "stv" && isDataPublic(pkg))
+    throw new FatalError(
+      "LINK_RULES_DIFFER",
+      "This link's rules show its ballots, so it can't hide them. Nothing was paid.",
     );
   return shows && shows === "everything";
 }

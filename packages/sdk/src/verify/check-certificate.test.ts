@@ -9,6 +9,7 @@ import {
   concat,
   createPublicClient,
   custom,
+  getAddress,
   keccak256,
   type PublicClient,
   sha256,

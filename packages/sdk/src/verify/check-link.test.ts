@@ -252,6 +252,7 @@ for (const [what, saved, results, announcement, expected] of [
   ["a count that may be a result that no server has", count, [missing], ELECTION, "unknown recordUnknown"],
   ["a recorded count beside one that no server has", count, [count, missing], ELECTION, "caveat unseen"],
   ["a recorded job with an edited result", edited, [count], ELECTION, "refused otherResult"],
+  ["a true copy of a result that was recorded falsely", count, [edited], ELECTION, "refused otherResult"],
   ["another account's count", count, [count], { ...ELECTION, requester: stranger }, "refused linkAccount"],
 ] as const) {
   test(`a link doesn't verify ${what}`, async () => {

@@ -1,4 +1,4 @@
-import { FatalError, type OptionNames } from "@quorate/core/internal";
+import { equalBytes, FatalError, type OptionNames } from "@quorate/core/internal";
 import { createRelayClient, type RelayClient } from "@quorate/wire/internal";
 import { limitSignal } from "../common/limit-signal.ts";
 import { CHECK_OPTIONS } from "./check-certificate.ts";
@@ -6,11 +6,12 @@ import { isFailure, refused, unknown } from "./findings.ts";
 import { type CertificateAccepts, validateOptions } from "./parse/accepts.ts";
 import { type Certificate, getShows } from "./parse/certificate.ts";
 import { parseLink } from "./parse/link.ts";
+import type { LinkSource } from "./parse/link-blocks.ts";
 import { isLinkFile, parseLinkFile } from "./parse/link-file.ts";
 import { parseNotBefore } from "./parse/not-before.ts";
 import { parseJob } from "./parse/parse-job.ts";
 import { getClient, READ_TIMEOUT_MS } from "./read/read-chain.ts";
-import { type LinkSource, type OpenedLink, openLink, requireMarket } from "./read/read-link.ts";
+import { type OpenedLink, openLink, requireMarket } from "./read/read-link.ts";
 import { rejectJob } from "./verdict/give-verdict.ts";
 import type { CheckedCertificate } from "./verdict/types.ts";
 import { type CheckCertificateOptions, verify } from "./verify.ts";
@@ -147,5 +148,11 @@ async function checkSaved(
   const [own, linked = own] = [job.certificate, record?.certificate];
   const { package: shown } = SHOWS.indexOf(getShows(linked)) > SHOWS.indexOf(job.shows) ? linked : own;
   const { evidence, blocks } = own.evidence === undefined ? linked : own;
-  return await verify({ ...own, package: shown, evidence, blocks }, options, { ...opened, place, notBefore, seenAt });
+  const merged = { ...own, package: shown, evidence, blocks };
+  const checked = await verify(merged, options, { ...opened, place, notBefore, seenAt });
+  if (place === "unrecorded" || linked === own || checked.verdict !== "accepted") return checked;
+
+  // The link has to show this result too. A copy that was recorded falsely gets its own verdict.
+  const isSame = equalBytes(own.result, linked.result) && own.resultKey === linked.resultKey;
+  return isSame && !isFailure(await parseJob(linked)) ? checked : await checkResult(opened, place, options);
 }

@@ -11,7 +11,9 @@ export type Coded<Data> = { [Code in keyof Data]: { readonly code: Code } & Read
 type Plain<Code extends string> = Record<Code, object>;
 
 /** Why a text isn't a certificate. */
-export type MalformedData = Plain<"webPage" | "notJson" | "otherType" | "newerVersion" | "tooNewForVersion"> & {
+export type MalformedData = Plain<
+  "webPage" | "notJson" | "severalLinks" | "otherType" | "newerVersion" | "tooNewForVersion"
+> & {
   impossibleRequest: { detail: string };
   invalidFields: { fields: readonly string[] };
 };

@@ -1,5 +1,4 @@
 import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core/internal";
-import { listPastedParts } from "./pasted-link.ts";
 
 /** What precedes a certificate in a link. */
 export const ROUTE = "#/certificate/";
@@ -36,12 +35,12 @@ export function packLink(json: unknown, version: number): string {
 }
 
 /**
- * Reverses {@link packLink}, for a link in an untrusted text.
+ * Reverses {@link packLink}, for the first of these untrusted parts that is whole.
  *
  * @throws Error when it isn't packed JSON.
  */
-export function unpackPastedLink(text: string): unknown {
-  for (const part of listPastedParts(text, ROUTE)[0] ?? []) {
+export function unpackPastedLink(parts: readonly string[]): unknown {
+  for (const part of parts) {
     try {
       return unpackLink(part);
     } catch {

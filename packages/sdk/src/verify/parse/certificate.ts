@@ -18,6 +18,7 @@ import type { Coded, MalformedData } from "../findings.ts";
 import { malformedWording } from "../wording/malformed.ts";
 import { getText } from "../wording/texts.ts";
 import { packLink, ROUTE, unpackPastedLink } from "./certificate-link.ts";
+import { listPastedParts } from "./pasted-link.ts";
 
 /**
  * Evidence of a job's accepted result, which anyone can check against the chain without the requester's keys or relays.
@@ -77,12 +78,7 @@ const bytes = z.codec(z.base64(), z.instanceof(Uint8Array<ArrayBufferLike>), {
     const letters = atob(text);
     return new Uint8Array(letters.length).map((_, index) => letters.charCodeAt(index));
   },
-  encode: (value) => {
-    let letters = "";
-    for (let offset = 0; offset < value.length; offset += BASE64_CHUNK_BYTES)
-      letters += String.fromCharCode(...value.subarray(offset, offset + BASE64_CHUNK_BYTES));
-    return btoa(letters);
-  },
+  encode: toBase64,
 });
 
 const shared = z.record(z.string().max(MAX_FILE_NAME), bytes).optional();
@@ -187,11 +183,13 @@ export function parseCertificate(text: string): Certificate {
 export function readCertificate(text: string): Certificate | Coded<MalformedData> {
   let json: unknown;
   const trimmed = text.trim();
-  if (trimmed.startsWith("<")) return { code: "webPage" };
+  if (/^<(?!https?:)/.test(trimmed)) return { code: "webPage" };
+
+  const [link, ...others] = trimmed.startsWith("{") ? [] : listPastedParts(trimmed, ROUTE);
+  if (others.some((parts) => !parts.some((part) => link?.includes(part)))) return { code: "severalLinks" };
 
   try {
-    const isFile = trimmed.startsWith("{") || !trimmed.includes(ROUTE);
-    json = isFile ? JSON.parse(trimmed) : unpackPastedLink(trimmed);
+    json = link === undefined ? JSON.parse(trimmed) : unpackPastedLink(link);
   } catch {
     return { code: "notJson" };
   }
@@ -213,6 +211,14 @@ export function readCertificate(text: string): Certificate | Coded<MalformedData
     return { code: "impossibleRequest", detail: error.message };
   }
   return certificate;
+}
+
+/** Bytes as a certificate's JSON has them. */
+export function toBase64(value: Uint8Array): string {
+  let letters = "";
+  for (let offset = 0; offset < value.length; offset += BASE64_CHUNK_BYTES)
+    letters += String.fromCharCode(...value.subarray(offset, offset + BASE64_CHUNK_BYTES));
+  return btoa(letters);
 }
 
 /** How much of its job a certificate shows. */

@@ -2,8 +2,8 @@
 import { FatalError, fromBase64Url, MAX_BLOCK_BYTES, readJson, toBase64Url } from "@quorate/core/internal";
 import * as z from "zod";
 import { MAX_RESULTS } from "../../chain/result-registry.ts";
-import { type LinkBlocks, type LinkSource, listBlocks } from "../read/read-link.ts";
 import { formatLinkPart, type Link, parseLink } from "./link.ts";
+import { type LinkBlocks, type LinkSource, listBlocks } from "./link-blocks.ts";
 
 const TYPE = "quorate-link";
 

@@ -86,6 +86,7 @@ test("finds a certificate's link in a pasted email", () => {
   const link = `https://market.example/#/certificate/${certificateLinkPart(certificate)}`;
   const wrapped = link.replaceAll(/.{72}/g, "$&\r\n> ");
 
-  for (const text of [`See ${link}.`, `${link}?utm_source=mail`, `> ${wrapped}\nThanks`])
+  for (const text of [`See ${link}.`, `${link}?utm_source=mail`, `<${link}>`, `> ${wrapped}\nThanks`])
     assert.deepEqual(parseCertificate(text), certificate);
+  assert.throws(() => parseCertificate(`${link} or ${link}x`), /several links/);
 });

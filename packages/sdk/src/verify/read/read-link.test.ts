@@ -11,10 +11,11 @@ import { FIRST_COUNT, listStates, OWN_ELECTION, setUpLink } from "../../testing/
 import { failWith } from "../../testing/fake-chain.ts";
 import { memoryRelays } from "../../testing/memory-relays.ts";
 import { Phase } from "../../testing/unpaid-jobs.ts";
+import { listBlocks } from "../parse/link-blocks.ts";
 import { encodeLinkFile, parseLinkFile } from "../parse/link-file.ts";
 import { encodeRewardAnnouncement } from "../parse/reward-announcement.ts";
 import { seal } from "../parse/seal.ts";
-import { getKeptUntil, listBlocks, openLink, requireKnownResults } from "./read-link.ts";
+import { getKeptUntil, openLink, requireKnownResults } from "./read-link.ts";
 
 test("a link opens only on its own chain and market, and with its own key", async () => {
   const { context, link } = await setUpLink();

@@ -15,6 +15,7 @@ import { isDraw, type LinkAnnouncement, parseAnnouncement } from "../parse/annou
 import { type Certificate, parseCertificate } from "../parse/certificate.ts";
 import { unpackContents } from "../parse/certificate-link.ts";
 import type { Link } from "../parse/link.ts";
+import { type LinkBlocks, type LinkSource, listBlocks } from "../parse/link-blocks.ts";
 import {
   isRewardAnnouncement,
   parseRewardAnnouncement,
@@ -24,9 +25,6 @@ import { unseal } from "../parse/seal.ts";
 
 /** The reader's own market and servers. A link never chooses them. */
 export type LinkClient = { readonly client: MarketClient; readonly relays: RelayClient };
-
-/** A link, and any of its blocks that are at hand, as in its file. */
-export type LinkSource = Link & { readonly blocks?: readonly Uint8Array[] | undefined };
 
 /**
  * One result that the organizer has recorded under the link's name.
@@ -55,15 +53,6 @@ export type OpenedLink = {
   readonly otherDraws?: number | undefined;
   /** What that lock committed to. */
   readonly lockDigest?: Hex | undefined;
-};
-
-/** The blocks of any kind of link. */
-export type LinkBlocks = {
-  readonly block: Uint8Array;
-  readonly results: readonly (
-    | { readonly state: "found"; readonly hash: Hex; readonly block: Uint8Array }
-    | { readonly state: "missing" | "foreign" }
-  )[];
 };
 
 type Call = { readonly signal?: AbortSignal | undefined };
@@ -150,11 +139,6 @@ export function requireKnownResults({ results }: OpenedLink): void {
     "The link has a result that can't be fetched, because a server isn't answering. It could be this same result, so " +
       "nothing more was paid. Try again, or use the link's file.",
   );
-}
-
-/** The blocks of a link that this reader has. */
-export function listBlocks({ block, results }: LinkBlocks): readonly Uint8Array[] {
-  return [block, ...results.flatMap((result) => (result.state === "found" ? [result.block] : []))];
 }
 
 /** Until when the servers keep all of a link, in Unix seconds. Undefined if they lack a part, or don't say. */

@@ -5,6 +5,7 @@ import type { Texts } from "./texts.ts";
 export const malformedWording: Texts<MalformedData> = {
   webPage: "This isn't a certificate of a result: it is a web page, so its address may be wrong.",
   notJson: "This isn't a certificate of a result: it isn't a certificate file or a link to one.",
+  severalLinks: "This text has several links. Paste only one.",
   otherType: "This isn't a certificate of a result: it is something else.",
   newerVersion: "This program doesn't know the certificate's version. Update, and try again.",
   tooNewForVersion: "This certificate is damaged or was edited. It has fields that its version doesn't have.",
