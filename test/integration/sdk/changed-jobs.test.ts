@@ -207,7 +207,7 @@ async function runAndCheck(
   const run = await runPackage(pkg);
   assert.equal(run.kind, "ok");
 
-  const accepts = { ...market.accepts, providers: market.providers, ...required };
+  const accepts = { ...market.accepts, providers: market.providers, requester: market.requester, ...required };
   const certificate = market.certificate(run.output, { prepared: makePackage(pkg) });
   const { verdict, caveats } = await checkCertificate(certificate, { client: market.client, accepts });
   return { output: new TextDecoder().decode(run.output), isGreen: verdict === "accepted" && caveats.length === 0 };
