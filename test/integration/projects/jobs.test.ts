@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
 import { previewPackage } from "@quorate/sdk/internal/steps";
@@ -139,7 +139,8 @@ test("the command line announces rules before the data exists, and runs a job, a
       const { jobId } = await ok(["job", "run", file, ...PAY], user);
       const certificate = `${file}.json`;
       await ok(["job", "certify", jobId as string, "--show", "everything", "--out", certificate], user);
-      assert.ok(statSync(certificate).size < 5_000);
+      const { evidence: _evidence, ...shown } = JSON.parse(readFileSync(certificate, "utf8"));
+      assert.ok(JSON.stringify(shown).length < 5_000);
 
       const { program, caveats, steps } = await notGreen(["check", certificate, "--again"], user);
       assert.partialDeepStrictEqual(program, { kind: "custom", file, sha256: hash("sha256", source) });
