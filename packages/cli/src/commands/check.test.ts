@@ -242,7 +242,7 @@ test("a reader checks the published table against an announced filter", async (t
 
   assert.match(
     await compare(),
-    /Totals by group [\d.]+\n.*Your table yields .*Rows: 3 in the file: 2 counted \+ 1 left out.*"Failed" \(1\)/s,
+    /Totals by group [\d.]+ Account .*\n.*Your table yields .*Rows: 3 in the file: 2 counted \+ 1 left out.*"Failed" \(1\)/s,
   );
   writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Paid\nB,2,Paid\n");
   assert.match(await compare(), /CERTIFICATE_REFUSED.*doesn't yield the job's data/);
