@@ -6,7 +6,13 @@ import { useTask } from "../../lib/use-task.ts";
 import { ErrorNote, FileDrop } from "../../ui/index.ts";
 
 /** Takes the file of a link that the servers lack. */
-export function LinkFileDrop({ part, onTaken }: { readonly part: string; readonly onTaken: () => void }): ReactNode {
+export default function LinkFileDrop({
+  part,
+  onTaken,
+}: {
+  readonly part: string;
+  readonly onTaken: () => void;
+}): ReactNode {
   const reading = useTask();
 
   const takeFile = async (file: File): Promise<void> => {

@@ -19,10 +19,10 @@ import { NamesakeWarning } from "../../parts/namesake-warning.tsx";
 import { UnpublishedJob } from "../../parts/unpublished-job.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Card, Disclosure, ErrorNote, Moment, Note, Page, Wait } from "../../ui/index.ts";
-import { LinkFileDrop } from "./link-file-drop.tsx";
 import { LinkResults } from "./link-results.tsx";
 import { OrganizerCard } from "./organizer-card.tsx";
 
+const LinkFileDrop = lazy(() => import("./link-file-drop.tsx"));
 const RewardPage = lazy(() => import("./reward-page.tsx"));
 
 type Loaded =
@@ -153,7 +153,7 @@ function Unavailable({
           </ButtonLink>
         )}
       </ErrorNote>
-      {isQuorateError(error, "LINK_NOT_FOUND") && <LinkFileDrop part={part} onTaken={onRetry} />}
+      <Suspense>{isQuorateError(error, "LINK_NOT_FOUND") && <LinkFileDrop part={part} onTaken={onRetry} />}</Suspense>
     </>
   );
 }

@@ -1,15 +1,18 @@
 import type { CheckedCertificate } from "@quorate/sdk";
 import { checkLink, formatLinkPart, isDraw, type LinkResult, type OpenedLink } from "@quorate/sdk/internal/links";
-import { type ReactNode, useState } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useSession } from "../../connection/index.ts";
 import { toAppUrl } from "../../lib/share.ts";
 import { CertificateVerdict } from "../../parts/certificate-verdict.tsx";
 import { wording } from "../../parts/certificate-wording.ts";
 import { CheckedView } from "../../parts/checked-view.tsx";
 import { routes } from "../../routes.ts";
-import { Moment, Note } from "../../ui/index.ts";
+import { Disclosure, Moment, Note } from "../../ui/index.ts";
 import styles from "./link-results.module.css";
-import { ReaderForm, type ReaderInput } from "./reader-form.tsx";
+import type { ReaderInput } from "./reader-form.tsx";
+
+// Few readers open it, and its fields are large.
+const ReaderForm = lazy(() => import("./reader-form.tsx"));
 
 type Props = { readonly opened: OpenedLink; readonly seenAt: number | undefined };
 
@@ -79,6 +82,8 @@ function FoundResult({
 }: Props & { readonly result: Extract<LinkResult, { state: "found" }> }): ReactNode {
   const { network } = useSession();
   const [input, setInput] = useState<ReaderInput>();
+  const [hasForm, setHasForm] = useState(false);
+  const isDrawn = isDraw(opened.announcement.program);
   const { notBefore, table } = input ?? {};
   const states = opened.results.map(({ state }) => state);
 
@@ -100,7 +105,12 @@ function FoundResult({
           </CertificateVerdict>
         )}
       />
-      <ReaderForm isDraw={isDraw(opened.announcement.program)} onCompare={setInput} />
+      <Disclosure
+        title={isDrawn ? "Compare with the link's date or the list" : "Compare with the original table"}
+        onOpen={() => setHasForm(true)}
+      >
+        <Suspense>{hasForm && <ReaderForm isDraw={isDrawn} onCompare={setInput} />}</Suspense>
+      </Disclosure>
     </>
   );
 }

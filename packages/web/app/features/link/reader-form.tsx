@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
 import { useTask } from "../../lib/use-task.ts";
 import { TableChoice } from "../../parts/table-choice.tsx";
-import { Button, Disclosure, ErrorNote, TextField } from "../../ui/index.ts";
+import { Button, ErrorNote, TextField } from "../../ui/index.ts";
 
 /** What a reader knows from elsewhere. */
 export type ReaderInput = {
@@ -12,7 +12,7 @@ export type ReaderInput = {
 };
 
 /** Takes what no link can supply: when it was published, and the original table. */
-export function ReaderForm({
+export default function ReaderForm({
   isDraw,
   onCompare,
 }: {
@@ -30,26 +30,24 @@ export function ReaderForm({
   };
 
   return (
-    <Disclosure title={isDraw ? "Compare with the link's date or the list" : "Compare with the original table"}>
-      <div className="stack">
-        {isDraw && (
-          <TextField
-            label="When was this link published?"
-            hint="In your local time. Take it from the post or message that first had the link."
-            type="datetime-local"
-            value={time}
-            error={isTime ? undefined : "Check the year."}
-            onChange={setTime}
-          />
-        )}
-        <TableChoice file={file} onChange={setFile} />
-        {error !== undefined && <ErrorNote error={error} />}
-        <div className="row">
-          <Button isDisabled={!isTime} onPress={() => void run(compare)}>
-            Compare
-          </Button>
-        </div>
+    <div className="stack">
+      {isDraw && (
+        <TextField
+          label="When was this link published?"
+          hint="In your local time. Take it from the post or message that first had the link."
+          type="datetime-local"
+          value={time}
+          error={isTime ? undefined : "Check the year."}
+          onChange={setTime}
+        />
+      )}
+      <TableChoice file={file} onChange={setFile} />
+      {error !== undefined && <ErrorNote error={error} />}
+      <div className="row">
+        <Button isDisabled={!isTime} onPress={() => void run(compare)}>
+          Compare
+        </Button>
       </div>
-    </Disclosure>
+    </div>
   );
 }

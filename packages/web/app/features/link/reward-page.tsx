@@ -8,7 +8,7 @@ import { LinkSharing } from "../../parts/link-sharing.tsx";
 import { RewardClaim } from "../../parts/reward-claim.tsx";
 import { WalletButtons } from "../../shell/connect.tsx";
 import { Card, Disclosure, ErrorDetails, ErrorNote, Facts, Note, Page, Stat, TextField, Wait } from "../../ui/index.ts";
-import { LinkFileDrop } from "./link-file-drop.tsx";
+import LinkFileDrop from "./link-file-drop.tsx";
 import { ListNotes, RewardLists } from "./reward-lists.tsx";
 import { type Rewards, useRewards } from "./use-rewards.ts";
 
