@@ -90,7 +90,8 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
         askApp(certificate, again),
         askElement(text),
       ]);
-      const sentences = new Set([sdk, command, app, element].map(({ sentence }) => sentence));
+      // The web app shows the account on a line of its own.
+      const sentences = new Set([sdk, command, app, element].map(({ sentence }) => sentence.split(" Account 0x")[0]));
       if (sentences.size > 1) throw new Error(`The checkers disagree:\n${[...sentences].join("\n")}`);
       return { sdk, command, app, element };
     },
@@ -99,7 +100,7 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
 
 async function readApp(page: Page, again: boolean): Promise<ShownVerdict> {
   const verdict = page.getByRole("region", { name: "Verdict" });
-  const lead = verdict.locator("h2 + p");
+  const lead = verdict.locator(":scope > p").first();
   const readSentence = async (): Promise<string> => `${await lead.textContent()}`.replace(FOUNDERS, "");
 
   // Only an accepted certificate has the button.

@@ -89,7 +89,7 @@ function validateLinkOptions(options: CheckLinkOptions): void {
 }
 
 async function readLink(text: string, options: CheckLinkOptions): Promise<OpenedLink> {
-  const { accepts, relays: given } = options;
+  const { accepts, relays: given = [] } = options;
   const domain = { chainId: accepts.chainId, market: accepts.market };
   const signal = limitSignal(options.signal, READ_TIMEOUT_MS);
 
@@ -98,7 +98,8 @@ async function readLink(text: string, options: CheckLinkOptions): Promise<Opened
     throw new FatalError("ACCEPTS_INVALID", "Only the chain lists a link's results. Pass rpc or client.");
 
   const source: LinkSource = isLinkFile(text) ? parseLinkFile(text) : parseLink(text);
-  const relays = given === undefined || "getBlock" in given ? given : createRelayClient({ urls: given, domain });
+  const connect = (urls: readonly string[]) => (urls.length === 0 ? undefined : createRelayClient({ urls, domain }));
+  const relays = "getBlock" in given ? given : connect(given);
   if (relays === undefined && source.blocks === undefined)
     throw new FatalError("ACCEPTS_INVALID", "The market's relays hold a link. Pass relays, or the link's file.");
 

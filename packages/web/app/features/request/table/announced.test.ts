@@ -37,7 +37,13 @@ async function count(text: string, given?: TableMapping) {
     prepared: makePackage({ manifest: parts.manifest, files: parts.files }),
   });
   const check = async (table: Uint8Array | undefined): Promise<string> => {
-    const accepts = { ...market.accepts, providers: market.providers, rules: announcement.slice(-66), table };
+    const accepts = {
+      ...market.accepts,
+      providers: market.providers,
+      requester: market.requester,
+      rules: announcement.slice(-66),
+      table,
+    };
     const { verdict, caveats } = await checkCertificate(certificate, { client: market.client, accepts });
     return [verdict, ...caveats.map(({ id, reason }) => reason ?? id)].join();
   };
