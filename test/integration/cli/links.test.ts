@@ -125,6 +125,11 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
       [[["accepted", jobId]], 365],
     );
 
+    const saved = join(folder, "count.json");
+    await ok(["job", "certify", jobId, "--show", "everything", "--out", saved], user);
+    assert.equal((await quorate(["check", saved], reader)).code, 6);
+    assert.equal((await quorate(["check", saved, "--link", `See ${link}?utm_source=mail`], reader)).code, 0);
+
     for (const machine of [user, reader]) assert.equal((await ok(run, machine)).alreadyPublished, true);
     assert.equal(await countJobs(), 1);
   });
