@@ -130,6 +130,7 @@ export {
   type Typed,
   writeNumber,
 } from "./parsing/number-input.ts";
+export { listPastedParts } from "./parsing/pasted-link.ts";
 export {
   addressSetting,
   foundingProvidersSetting,

@@ -2,6 +2,7 @@ import {
   checkRequest,
   FatalError,
   isQuorateError,
+  listPastedParts,
   MAX_FILE_NAME,
   MAX_FILES,
   type MarketDomain,
@@ -18,7 +19,6 @@ import type { Coded, MalformedData } from "../findings.ts";
 import { malformedWording } from "../wording/malformed.ts";
 import { getText } from "../wording/texts.ts";
 import { packLink, ROUTE, unpackPastedLink } from "./certificate-link.ts";
-import { listPastedParts } from "./pasted-link.ts";
 
 /**
  * Evidence of a job's accepted result, which anyone can check against the chain without the requester's keys or relays.

@@ -1,7 +1,6 @@
 // A link is the hash of an encrypted block, and its key. See docs/protocol/keys.md (Links).
-import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core/internal";
+import { concatBytes, FatalError, fromBase64Url, hex, listPastedParts, toBase64Url } from "@quorate/core/internal";
 import { type Hex, hexToBytes, keccak256 } from "viem";
-import { listPastedParts } from "./pasted-link.ts";
 
 /** What a short link holds. */
 export type Link = {

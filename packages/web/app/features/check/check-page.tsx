@@ -31,6 +31,7 @@ import {
 import { checkInWorker } from "../../workers/check.ts";
 import styles from "./check.module.css";
 import { Origin, Signals, Steps, Verdict } from "./checked.tsx";
+import { findReceiptLink } from "./find-receipt-link.ts";
 import { type Terms, TermsForm, Trust } from "./terms-form.tsx";
 import { WhoseReceipt } from "./whose.tsx";
 
@@ -82,6 +83,11 @@ function Take(): ReactNode {
       // Links to certificates are packed in a way of their own.
       if (isCertificateLink(given)) {
         setCertificate(given);
+        return;
+      }
+      const receipt = findReceiptLink(given);
+      if (receipt !== undefined) {
+        navigate(routes.receipt(receipt).slice(1));
         return;
       }
       const json = readShared(given, "a receipt or certificate", MAX_FILE_LENGTH);
