@@ -110,9 +110,13 @@ function describeTables(ready: Program | undefined, options: RulesOptions): read
       : [];
   }
 
+  const hasTickets = ready.columns.some(({ name }) => name === "tickets");
   return [
+    ...(hasTickets
+      ? ["A list with a column named tickets will be amber. Announce a weighted draw with job announce."]
+      : []),
     options.mapping === undefined
-      ? "It covers your table options. If the table has other columns than these and the program's, add --mapping."
+      ? "It has no mapping, so a table whose headings aren't exactly the program's own needs --mapping to be green."
       : "It covers the mapping and your table options, so only a certificate that shows everything can meet it.",
   ];
 }

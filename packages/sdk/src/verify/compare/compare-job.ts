@@ -18,6 +18,8 @@ export type Requirements = { readonly accepts: CertificateAccepts; readonly link
 /** A job whose files meet the requirements. */
 export type ComparedJob = {
   readonly shown: ShownJob;
+  /** Whether a link stated the rules, and not the reader. */
+  readonly hasLink: boolean;
   readonly rules: ComparedRules;
   readonly tables: ComparedTables;
   /** Undefined if the job claims no origin, and neither the reader nor the program needs one. */
@@ -55,6 +57,7 @@ export async function compareJob(shown: ShownJob, { accepts, link }: Requirement
   const needsOrigin = accepts.origins !== undefined || needsTokenHistory(program);
   return {
     shown,
+    hasLink: link !== undefined,
     rules,
     tables,
     origins: hasOrigin || needsOrigin ? compareOriginClaims(shown, accepts.origins) : undefined,

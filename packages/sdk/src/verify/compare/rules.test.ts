@@ -112,7 +112,7 @@ test("a job is only said to have a hash that covers all of it", () => {
     [mapped, mappedHash, true, [], [has, label, mappedHash]],
     [mapped, withoutSkips, true, [], [has, label, withoutSkips]],
     [plain, base, false, [], [has, label, base]],
-    [mapped, base, true, [], [wording.met.partOfRules, label, mappedHash]],
+    [mapped, base, true, [], [wording.met.partOfRules, wording.facts.fullerRules, mappedHash]],
     [mapped, base, false, [], [wording.met.partOfRules, wording.facts.partOfRules, base]],
     [mapped, undefined, false, [], [wording.facts.partOfRules, base]],
     [mapped, mappedHash, true, ["tableUnsafe"], [wording.met.partOfRules, wording.facts.partOfRules, mappedHash]],

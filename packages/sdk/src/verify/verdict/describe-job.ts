@@ -41,8 +41,11 @@ export function listFacts(
 /** A sentence for each requirement that a job meets. */
 export function listMet(compared: ComparedJob, { met }: CertificateWording): readonly string[] {
   const { accepts } = compared.rules;
+  const [whole, partial] = compared.hasLink ? [met.link, met.partOfLink] : [met.rules, met.partOfRules];
+  const rules = isTableSettled(compared) ? whole : partial;
+
   return [
-    accepts.rules === undefined ? [] : met[isTableSettled(compared) ? "rules" : "partOfRules"],
+    accepts.rules === undefined ? [] : rules,
     (accepts.settings ?? accepts.args) === undefined ? [] : met.settings,
     accepts.engine === undefined ? [] : met.engine,
     accepts.table === undefined ? [] : met.table,
@@ -63,11 +66,13 @@ export function listRuleFacts(
   const leavesRowsOut = tables.doubts.some((doubt) => doubt === "tableRows" || doubt === "privateFilter");
   const isWhole = !isReadingHidden && !leavesRowsOut && (coversAll || hash !== accepts.rules);
 
+  const label = hash === (accepts.rules ?? hash) ? facts.rules : facts.fullerRules;
+
   const limits = listRules(job).flatMap(({ part, topic, value }) => (topic === "limits" ? `${part}=${value}` : []));
   return [
     { id: "engine", label: facts.engine, text: formatEngine(job.manifest.engine) },
     { id: "limits", label: facts.limits, text: limits.join(" ") },
-    { id: "rules", label: isWhole ? facts.rules : facts.partOfRules, text: hash },
+    { id: "rules", label: isWhole ? label : facts.partOfRules, text: hash },
   ].filter(({ text }) => text !== "");
 }
 

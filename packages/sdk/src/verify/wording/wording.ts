@@ -27,12 +27,14 @@ export type CertificateWording = {
   readonly compareWithLink: string;
   readyProgram(program: { readonly title: string; readonly version: string; readonly sha256: string }): string;
   readonly shows: Readonly<Record<"result" | "partial" | "everything", string>>;
-  readonly met: Readonly<Record<"rules" | "partOfRules" | "settings" | "engine" | "table", string>>;
+  readonly met: Readonly<
+    Record<"rules" | "partOfRules" | "link" | "partOfLink" | "settings" | "engine" | "table", string>
+  >;
   readonly chain: Readonly<Record<"settled" | "notFinal" | "oneNode" | "noEvidence" | "skipped", string>>;
   readonly again: Readonly<Record<"same" | "hidden" | "unfinished" | "browserFault", string>>;
   readonly alterations: Readonly<Record<ProgramAlteration, string>>;
   readonly topics: Readonly<Record<RuleTopic, string>>;
-  readonly facts: Readonly<Record<JobFact | "engine" | "limits" | "rules" | "partOfRules", string>>;
+  readonly facts: Readonly<Record<JobFact | "engine" | "limits" | "rules" | "partOfRules" | "fullerRules", string>>;
   readonly programs: {
     readonly hidden: string;
     readonly unidentified: string;
@@ -83,6 +85,8 @@ export const certificateWording: CertificateWording = {
     rules: "The job has the rules hash that you require.",
     partOfRules:
       "The rules that you require cover only part of this job. They don't settle everything about its table.",
+    link: "The job follows the link's rules.",
+    partOfLink: "The job follows the link's rules, but they don't settle everything about its table.",
     settings: "The job has the settings that you require.",
     engine: "The job ran on the engine that you require.",
     table: "Your table yields the job's data.",
@@ -133,6 +137,7 @@ export const certificateWording: CertificateWording = {
     limits: "Limits",
     rules: "Rules hash",
     partOfRules: "Hash of part of its rules",
+    fullerRules: "Rules hash, with how this table was read",
   },
   programs: {
     hidden: "not shown",
