@@ -28,7 +28,6 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
 
     // It shows the program and its result, but not the data.
     const certificate = await quorate.certify(jobId, { shows: "program" });
-    if (certificate.evidence === undefined) console.warn(`Job ${jobId}'s certificate has no evidence of who agreed.`);
     await certificates.put(jobId, encodeCertificate(certificate));
   }
 

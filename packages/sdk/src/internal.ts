@@ -47,6 +47,7 @@ export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./jobs/ste
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
+export { areFounders } from "./links/founders.ts";
 export { confirmAgents } from "./market/directory/confirm-agents.ts";
 export { listMissing } from "./market/directory/list-missing.ts";
 export type { Listing } from "./market/directory/listing.ts";

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { type Connection, checkLink, connect, type LinkPlan, type RunEvent } from "@quorate/sdk";
 import { announceLink, runLink } from "@quorate/sdk/links";
+import { startLimitedNode, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
@@ -115,6 +116,56 @@ describe("a link through the SDK", () => {
     assert.match(again.warnings.join(), /another link with this name/);
   });
 
+  it("shows no data that its caller wants hidden, even after a declined call that would have", async (t) => {
+    const quorate = await open(t);
+    const count = withTable((await quorate.announceLink({ ...COUNT, name: "Senate" })).url, BALLOTS);
+    await assert.rejects(quorate.runLink({ ...count, shows: "program" }), { code: "LINK_RULES_DIFFER" });
+
+    const sums = withTable(
+      (await quorate.announceLink({ program: "totals", name: "Gifts" })).url,
+      "group,amount\nA,1\n",
+    );
+    await assert.rejects(quorate.runLink({ ...sums, shows: "everything" }, { confirm: () => false }), {
+      code: "RUN_DECLINED",
+    });
+
+    const { jobId, warnings } = await quorate.runLink(sums);
+    assert.match(warnings.join(), /the data is hidden/);
+    assert.deepEqual(await read(sums.link), [{ jobId, caveats: ["dataHidden"] }]);
+  });
+
+  it("warns before payment if a provider isn't a founder", async (t) => {
+    const { client } = await open(t);
+    const { file } = await announceLink(client, { ...COUNT, name: "Panel" });
+    const options = { token: market.chain.token, priceCeiling: 1_000_000n, spares: 0 };
+
+    const roster = { foundingProviders: market.network.foundingProviders?.slice(0, 1) };
+    const { warnings } = await runLink({ ...client, roster }, { link: file, data: BALLOTS, options });
+    assert.match(warnings.join(), /didn't found this market/);
+  });
+
+  it("warns of a certificate without evidence, on a link and by itself", async (t) => {
+    const node = await startLimitedNode({}, async (method, params) => {
+      const answer = await market.chain.public.request({ method, params } as never);
+      // A chain whose blocks have another format.
+      return method === "eth_getBlockByNumber" && answer ? { ...Object(answer), receiptsRoot: testHash(1) } : answer;
+    });
+    t.after(() => node.close());
+
+    const warnings: string[] = [];
+    const quorate = await connect({
+      network: { ...market.network, rpc: [node.url], agreement: 1 },
+      wallet: privateKeyToAccount(market.privateKey),
+      home: await temporaryFolder(t),
+      onWarning: (warning) => void warnings.push(warning),
+    });
+    const { url } = await quorate.announceLink({ ...COUNT, name: "Assembly" });
+    const { jobId } = await quorate.runLink(withTable(url, BALLOTS));
+
+    assert.equal((await quorate.certify(jobId)).evidence, undefined);
+    assert.equal(warnings.filter((warning) => warning.includes("no evidence")).length, 2);
+  });
+
   it("warns of an amber draw before its lock, and draws once the list follows the advice", async (t) => {
     const quorate = await open(t);
     const { url } = await quorate.announceLink({ program: "draw", name: "May raffle", settings: { winners: "1" } });
@@ -147,7 +198,7 @@ describe("a link through the SDK", () => {
     const draw = await announceLink(client, rules);
     const { text, warnings, job } = await runLink(client, { link: draw.url, data: EXPORT, options });
     assert.match(text, /Ada|Bo/);
-    assert.doesNotMatch(warnings.join(), /table/);
+    assert.doesNotMatch(warnings.join(), /table|didn't found|no evidence/);
 
     const { files } = await client.requester.fetchPackage(job?.jobId ?? assert.fail());
     assert.equal(new TextDecoder().decode(files.get("table.csv")), "name\nAda\nBo\n");

@@ -4,7 +4,7 @@ import type { Network } from "../chain/clients/network.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { openJobClient } from "../jobs/open-job-client.ts";
-import type { CertifyOptions } from "../jobs/steps/results/certify-job.ts";
+import { type CertifyOptions, NO_EVIDENCE_WARNING } from "../jobs/steps/results/certify-job.ts";
 import type { CheckLifecycle, Checks } from "../queries/checks/types.ts";
 import type { QueryClient } from "../queries/types.ts";
 import type { Certificate } from "../verify/parse/certificate.ts";
@@ -37,7 +37,7 @@ export type Connection = JobCalls &
     readonly token: Token | undefined;
     /** Formats base units for display, such as `12.5 USDC`. */
     formatAmount(amount: bigint): string;
-    /** Makes a certificate of a job's result, which anyone can check. It has `evidence` unless none can be had. */
+    /** Makes a certificate of a job's result, which anyone can check. If no `evidence` can be had, `onWarning` is told. */
     certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
   };
 
@@ -124,6 +124,10 @@ export function bindConnection(context: ConnectionContext): FrontEndCalls & Fron
     ...createRunCalls(context, getClient),
     ...createLinkCalls(context, getClient),
     ...createCheckCalls(context, queries),
-    certify: async (jobId, options) => getClient().requester.certify(jobId, options),
+    async certify(jobId, options) {
+      const certificate = await getClient().requester.certify(jobId, options);
+      if (certificate.evidence === undefined) context.warn(NO_EVIDENCE_WARNING);
+      return certificate;
+    },
   };
 }

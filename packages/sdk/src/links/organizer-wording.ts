@@ -6,6 +6,7 @@ export type OrganizerWording = {
   readonly ballotRecount: string;
   readonly tooLarge: string;
   caveat(clause: string): string;
+  readonly otherProviders: string;
   readonly sameName: string;
   readonly contactDetails: string;
   /** Follows a warning about how a table was read. */
@@ -19,6 +20,8 @@ export const organizerWording: OrganizerWording = {
     "This link already has a count. The recount will appear beside it, and the difference between the two can reveal how someone voted.",
   tooLarge: "The data is too large for a link, so readers won't see it, and can't fully verify the result.",
   caveat: (clause) => `Readers will be warned that ${clause}.`,
+  otherProviders:
+    "A provider that didn't found this market may compute the result. Readers who don't trust that provider will be warned.",
   sameName:
     "You've made another link with this name. Publish only one of them: a result on one shows on the other as unreadable.",
   contactDetails:

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { utf8, withDataNote } from "@quorate/core/internal";
+import { MAX_BLOCK_BYTES, utf8, withDataNote } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { testAddress, testHash } from "@quorate/testkit";
+import { seededRandom, testAddress, testHash } from "@quorate/testkit";
 import { getDrawDigest } from "../chain/draws/registry.ts";
 import { MAX_RESULTS } from "../chain/result-registry.ts";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
@@ -12,7 +12,7 @@ import { examplePackage } from "../testing/example-package.ts";
 import { BY_BEACON, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
 import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
 import { scriptPackage } from "../testing/script-package.ts";
-import { MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
+import { deflate, MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
 import { organizerWording as warnings } from "./organizer-wording.ts";
 import { isDataPublic, planResult, requireLockedList } from "./plan-result.ts";
 
@@ -187,4 +187,18 @@ test("an organizer is warned of other draws, and of data that a link hides by de
     list.filter((warning) => warning !== TEST_BEACON),
     clauses.map(warnings.caveat),
   );
+});
+
+test("a list in another alphabet is measured as its link would hold it", async () => {
+  const random = seededRandom(113);
+  const toName = (): string =>
+    Array.from({ length: 16 }, () => String.fromCodePoint(0x430 + random.integer(0, 31))).join("");
+  const list = Array.from({ length: 62_000 }, toName).join("\n");
+  const trial = await buildTrial("Ada\nBela");
+  const [file = ""] = [...trial.files.keys()].filter((name) => name !== trial.manifest.program);
+  const bytes = utf8(`name\n${list}\n`);
+
+  const pkg = { ...trial, files: new Map(trial.files).set(file, bytes) };
+  const { showsData } = await planResult(buildLink(RAFFLE), { requester, pkg });
+  assert.deepEqual([(await deflate(bytes)).length < MAX_BLOCK_BYTES - 65_536, showsData], [true, false]);
 });

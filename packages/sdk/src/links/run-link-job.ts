@@ -12,6 +12,7 @@ import { finishJob } from "../jobs/finish-job.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import type { JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
 import { isUnpaid, resumeRun } from "../jobs/run-job.ts";
+import { NO_EVIDENCE_WARNING } from "../jobs/steps/results/certify-job.ts";
 import { findRun } from "../jobs/storage/run-record.ts";
 import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
 import { withJob } from "../jobs/with-job.ts";
@@ -20,6 +21,7 @@ import { parseLink } from "../verify/parse/link.ts";
 import type { LinkSource } from "../verify/parse/link-blocks.ts";
 import { encodeLinkFile, isLinkFile, parseLinkFile } from "../verify/parse/link-file.ts";
 import { getKeptUntil, type OpenedLink, openLink } from "../verify/read/read-link.ts";
+import { areFounders } from "./founders.ts";
 import {
   getJobNoteKey,
   getLinkKey,
@@ -30,6 +32,7 @@ import {
   saveJobNote,
 } from "./link-notes.ts";
 import { findResult, planLinkJob, publishLinkJob, replanLinkJob } from "./link-steps.ts";
+import { organizerWording } from "./organizer-wording.ts";
 import { isDataPublic, type PlannedJob, type ResultPlan, requireLockedList } from "./plan-result.ts";
 import { keepLink } from "./publish-result.ts";
 import type { LinkChoice, LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";
@@ -182,11 +185,18 @@ async function followJob(
     async confirm(proposal) {
       await beforePayment?.();
       await note(proposal.jobId);
+
+      const panel = proposal.selection.chosen.map(({ offer }) => offer.provider);
+      const { roster } = run.client;
+      if (roster !== undefined && !areFounders(panel, roster)) run.warn(organizerWording.otherProviders);
       return (await call.confirm?.(proposal)) !== false;
     },
     async onResult(result) {
       await note(result.jobId);
-      output = await toOutput(run, await publish(run, result.jobId), result, result);
+      const opened = await publish(run, result.jobId);
+      if (findResult(opened, result.jobId)?.certificate.evidence === undefined) run.warn(NO_EVIDENCE_WARNING);
+
+      output = await toOutput(run, opened, result, result);
       await onResult?.(output);
     },
   }).finally(() => noted);

@@ -64,6 +64,7 @@ export function CertificateDocument({
     checked.explanation.at(-1),
     program?.kind === "custom" && "The requester could have chosen anything that looks random.",
     settlement?.isFinal === false && "The job is recent, and the chain could still undo it.",
+    certificate?.evidence === undefined && wording.chain.noEvidence,
     !settlement?.confirmed && "Only one RPC endpoint confirmed it.",
   ];
 

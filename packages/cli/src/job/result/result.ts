@@ -11,6 +11,7 @@ import {
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
 import { hasOrigins } from "@quorate/sdk/internal";
 import { parseCertificateTitle } from "@quorate/sdk/internal/certificates";
+import { NO_EVIDENCE_WARNING } from "@quorate/sdk/internal/steps";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Requester } from "@quorate/sdk/steps";
 import type { Context } from "../../framework/context.ts";
@@ -81,10 +82,7 @@ export type CertifyOptions = Pick<OutOptions, "out"> & {
 /** Tells whoever makes a certificate if it lacks evidence. */
 export function warnOfMissingEvidence({ output }: Context, { evidence }: Certificate): void {
   if (evidence !== undefined) return;
-  output.warn(
-    "This certificate has no evidence, so readers can only tell who agreed while their RPC endpoints keep the job's " +
-      "logs. To see why, certify the job again with --evidence.",
-  );
+  output.warn(`${NO_EVIDENCE_WARNING} To see why, certify the job again with --evidence.`);
 }
 
 /**

@@ -21,6 +21,7 @@ export {
 export { hitLimit, type MeasuredLimits, measureLimits } from "./request/measure-limits.ts";
 export type { PublishVia } from "./request/publish.ts";
 export type { RequestedJob } from "./request/request-job.ts";
+export { NO_EVIDENCE_WARNING } from "./results/certify-job.ts";
 export { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
 export type { ChainWait } from "./results/wait-for-finality.ts";
 export { deriveJobKeys, publicSecret } from "./storage/derive-job-keys.ts";

@@ -29,6 +29,10 @@ const loadShowPackage = () => import("./show-package.ts");
 /** How long a certificate waits for its blocks' receipts, unless the caller insists on evidence. */
 const EVIDENCE_TIMEOUT_MS = 15_000;
 
+/** What the maker of a certificate without evidence is told. */
+export const NO_EVIDENCE_WARNING: string =
+  "This certificate has no evidence, so readers can only tell who agreed while their RPC endpoints keep the job's logs.";
+
 /** Options of `Requester.certify`. */
 export type CertifyOptions = {
   /** Anything that isn't shown stays secret. Default `result`. */

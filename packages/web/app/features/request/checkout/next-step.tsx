@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { listMissing } from "@quorate/sdk/internal";
+import { areFounders, listMissing } from "@quorate/sdk/internal";
 import type { ReactNode } from "react";
 import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
 import { requestPersistence } from "../../../data/persistence.ts";
@@ -114,6 +114,10 @@ function Pay({
   const isConnected = !account.isOnWrongNetwork && account.isContract !== undefined && jobs.wallet !== undefined;
   const isTyped = ready?.isFixed === false && ready.program.options.some(({ comesLater }) => comesLater !== undefined);
 
+  const chosen = terms.selection.agreed.map(({ provider }) => provider);
+  const mayHaveOtherProviders =
+    isPolicyOpen || quote.options.welcomeNewcomers === true || !areFounders(chosen, network);
+
   const start = async (): Promise<void> => {
     requestPersistence();
 
@@ -142,7 +146,7 @@ function Pay({
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
       {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
       {ready?.isFixed ? <p className="small">The winners are drawn. Paying buys their certificate.</p> : undefined}
-      {linked && <LinkWarnings linked={linked} />}
+      {linked && <LinkWarnings linked={linked} mayHaveOtherProviders={mayHaveOtherProviders} />}
       <Button
         kind="primary"
         isDisabled={!isConnected || needsSecret || paying.isBusy}

@@ -1,14 +1,23 @@
+import { organizerWording } from "@quorate/sdk/internal/links";
 import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import type { LinkPlan } from "./use-link-plan.ts";
 
 /** What an organizer has to know before they lock a list, or pay for a link's job. */
-export function LinkWarnings({ linked: { plan } }: { readonly linked: LinkPlan }): ReactNode {
-  if (plan === undefined || plan.warnings.length === 0) return undefined;
+export function LinkWarnings({
+  linked: { plan },
+  mayHaveOtherProviders = false,
+}: {
+  readonly linked: LinkPlan;
+  /** The job may go to a provider that didn't found the market. */
+  readonly mayHaveOtherProviders?: boolean;
+}): ReactNode {
+  const warnings = [...(plan?.warnings ?? []), ...(mayHaveOtherProviders ? [organizerWording.otherProviders] : [])];
+  if (plan === undefined || warnings.length === 0) return undefined;
 
   return (
     <Note tone="warn">
-      {plan.warnings.map((warning) => (
+      {warnings.map((warning) => (
         <p key={warning} className="small">
           {warning}
         </p>
