@@ -21,6 +21,7 @@ import { checkCertificate } from "./check-certificate.ts";
 import { type CheckLinkOptions, checkLink } from "./check-link.ts";
 import type { LinkAnnouncement } from "./parse/announcement.ts";
 import { encodeCertificate } from "./parse/certificate.ts";
+import { formatLink } from "./parse/link.ts";
 import type { LinkResult } from "./read/read-link.ts";
 import { linkWording } from "./wording/links.ts";
 
@@ -293,4 +294,15 @@ test("tickets that a draw's hash can't announce are a caveat without a link too"
 
   assert.ok((await listCodes("name,tickets\nAda,1\nMallory,1000\n")).includes("otherColumns"));
   assert.ok(!(await listCodes("name\nAda\nMallory\n")).includes("otherColumns"));
+});
+
+test("a link that is never served ends in a timeout, or with the reader's signal", async (t) => {
+  const relays = { getBlock: () => new Promise(() => {}) } as never;
+  const reader = { client: market.client, accepts: market.accepts, relays };
+  const url = formatLink("https://market.example", buildLink(ELECTION).link);
+
+  await assert.rejects(checkLink(url, { ...reader, signal: AbortSignal.abort(new Error("stop")) }), /stop/);
+
+  t.mock.method(AbortSignal, "timeout", () => AbortSignal.abort());
+  await assert.rejects(checkLink(url, reader), { code: "NODE_UNREACHABLE" });
 });

@@ -1,4 +1,4 @@
-import { equalBytes, FatalError, type OptionNames } from "@quorate/core/internal";
+import { equalBytes, FatalError, type OptionNames, RetryableError, untilAborted } from "@quorate/core/internal";
 import { createRelayClient, type RelayClient } from "@quorate/wire/internal";
 import { limitSignal } from "../common/limit-signal.ts";
 import { CHECK_OPTIONS } from "./check-certificate.ts";
@@ -103,7 +103,14 @@ async function readLink(text: string, options: CheckLinkOptions): Promise<Opened
   if (relays === undefined && source.blocks === undefined)
     throw new FatalError("ACCEPTS_INVALID", "The market's relays hold a link. Pass relays, or the link's file.");
 
-  return await openLink({ client: { ...domain, public: reader }, relays }, source, { signal });
+  // A custom transport may ignore the signal.
+  const opening = openLink({ client: { ...domain, public: reader }, relays }, source, { signal });
+  const opened = await Promise.race([untilAborted(signal).then(() => undefined), opening]).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+  options.signal?.throwIfAborted();
+  if (opened !== undefined) return opened;
+  throw new RetryableError("NODE_UNREACHABLE", "The chain or the relays didn't answer in time. Try again.");
 }
 
 /** A recount has other data, so the reader's table only has to yield that of one result. */
