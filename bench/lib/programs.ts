@@ -158,7 +158,11 @@ async function settle(
   sending: Mutex,
 ): Promise<string | undefined> {
   try {
-    const { jobId } = await requester.requestJob({ prepared: makePackage(pkg), wishes: jobOptions, label: name });
+    const { jobId } = await requester.requestJob({
+      prepared: makePackage({ manifest: pkg.manifest, files: pkg.files }),
+      wishes: jobOptions,
+      label: name,
+    });
     const offers: ReceivedOffer[] = [];
     for await (const offer of requester.collectOffers(jobId)) if (offers.push(offer) === jobOptions.seats) break;
     await sending.run(async () => requester.openJob(jobId, await requester.selectOffers(jobId, offers)));
