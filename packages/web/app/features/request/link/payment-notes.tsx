@@ -1,19 +1,18 @@
-import { organizerWording } from "@quorate/sdk/internal/links";
 import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import type { LinkPlan } from "./use-link-plan.ts";
 
 /** What an organizer has to know before they lock a list, or pay for a link's job. */
 export function LinkWarnings({
-  linked: { plan },
+  linked: { plan, providerWarning },
   mayHaveOtherProviders = false,
 }: {
   readonly linked: LinkPlan;
   /** The job may go to a provider that didn't found the market. */
   readonly mayHaveOtherProviders?: boolean;
 }): ReactNode {
-  const warnings = [...(plan?.warnings ?? []), ...(mayHaveOtherProviders ? [organizerWording.otherProviders] : [])];
-  if (plan === undefined || warnings.length === 0) return undefined;
+  const warnings = [...(plan?.warnings ?? []), ...(mayHaveOtherProviders && providerWarning ? [providerWarning] : [])];
+  if (warnings.length === 0) return undefined;
 
   return (
     <Note tone="warn">

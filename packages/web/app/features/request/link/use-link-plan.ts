@@ -10,6 +10,8 @@ export type LinkPlan = {
   readonly opened: OpenedLink | undefined;
   /** Undefined until the form is complete, and while it doesn't follow the link. */
   readonly plan: ResultPlan | undefined;
+  /** For a job that may go to a provider that didn't found the market. It comes with the plan. */
+  readonly providerWarning: string | undefined;
   readonly error: unknown;
   readonly obstacle: Obstacle | undefined;
   readonly retry: () => void;
@@ -54,13 +56,14 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
     networkMode: "always",
     structuralSharing: false,
     async queryFn() {
-      const { planLinkJob } = await loadLinks();
-      return await planLinkJob(opened as OpenedLink, toJob(opened as OpenedLink, parts as Parts));
+      const { organizerWording, planLinkJob } = await loadLinks();
+      const plan = await planLinkJob(opened as OpenedLink, toJob(opened as OpenedLink, parts as Parts));
+      return { plan, providerWarning: organizerWording.otherProviders };
     },
   });
   if (link === undefined) return undefined;
 
-  const plan = planning.data;
+  const { plan, providerWarning } = planning.data ?? {};
   const error = opening.error ?? planning.error ?? undefined;
 
   const getObstacle = (): Obstacle | undefined => {
@@ -82,5 +85,13 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
     }
   };
 
-  return { opened, plan, error, obstacle: getObstacle(), retry: () => void opening.refetch(), confirm };
+  return {
+    opened,
+    plan,
+    providerWarning,
+    error,
+    obstacle: getObstacle(),
+    retry: () => void opening.refetch(),
+    confirm,
+  };
 }
