@@ -276,6 +276,13 @@ test("a package's type makes a script on the disk strict, and doesn't apply to f
   assert.equal((await preview({ program: "b.js", files })).text, "3\n");
 });
 
+test("a script with a top-level await is strict, and stays a file of its own", async () => {
+  const files = { "a.js": "await 0; try { Object.freeze({}).a = 1; print(1) } catch { print(2) }" };
+
+  assert.equal((await preview({ program: "a.js", files })).text, "2\n");
+  assert.ok((await loadProgram({ program: "a.js", files })).files.has("a.js"));
+});
+
 test("a public package has only the modules that the call names", async (t) => {
   enterProject(t, { "a.js": 'require("./b.js")', "b.js": "" });
   const options = { spelling: SOURCE_SPELLING, isPublic: true };

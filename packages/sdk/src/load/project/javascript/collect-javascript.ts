@@ -142,7 +142,10 @@ class Collector {
     if (!isAlone || (script.length > MAX_PARSED_CHARACTERS && NEEDS_PARSER.test(script))) return undefined;
 
     // The launcher has no package.json to tell it that the script is strict, which only such code can notice.
-    const isStrictByType = bindings !== undefined && !/\.m[jt]s$/.test(entry) && !MODULE_WORD.test(script);
+    // It does see a top-level await, but not the imports that TypeScript has erased.
+    const mayLackSign = this.#findType(entry) === "module" || TYPESCRIPT.test(entry);
+    const isStrictByType =
+      mayLackSign && bindings !== undefined && !/\.m[jt]s$/.test(entry) && !MODULE_WORD.test(script);
     if (isStrictByType && /\b(arguments|catch|eval|this)\b/.test(script)) return undefined;
 
     const name = toRelative(cwd, entry).replace(/\.([cm]?)tsx?$/, ".$1js");
