@@ -69,6 +69,18 @@ for (const [what, certificate, accepts, client, expected] of [
   });
 }
 
+test("a required draw has a caveat, until the reader dates its announcement", async () => {
+  const listCodes = async (notBefore?: number): Promise<string> => {
+    const { findings } = await check(
+      byBeacon,
+      { ...announced, providers: market.providers, notBefore },
+      { client: beacons },
+    );
+    return findings.map(({ code }) => code).join();
+  };
+  assert.deepEqual([await listCodes(), await listCodes(1)], ["drawDate", ""]);
+});
+
 test("a rerun confirms only the same bytes, and is a caveat if it can't finish or lacks the data", async () => {
   for (const [shows, run, expected, hasCaveat] of [
     ["everything", { kind: "ok", output: utf8("42\n") }, "passed", false],
