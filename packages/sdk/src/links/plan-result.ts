@@ -9,6 +9,7 @@ import {
   utf8,
 } from "@quorate/core/internal";
 import { type FixedDraw, type Program, settingsOf } from "@quorate/programs/internal";
+import { toBase64 } from "@quorate/wire/internal";
 import type { Address } from "viem";
 import { getBeacons } from "../chain/draws/beacons.ts";
 import { getDrawDigest } from "../chain/draws/registry.ts";
@@ -20,7 +21,6 @@ import { toFixedDraw } from "../programs/to-fixed-draw.ts";
 import { hasAnnouncedName } from "../verify/compare/link.ts";
 import { type Failure, isFailure, refused } from "../verify/findings.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
-import { toBase64 } from "../verify/parse/certificate.ts";
 import { packContents } from "../verify/parse/certificate-link.ts";
 import { deflate, MAX_INFLATED_BYTES } from "../verify/parse/seal.ts";
 import { predictCaveats } from "../verify/predict.ts";

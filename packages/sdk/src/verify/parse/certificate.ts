@@ -10,7 +10,7 @@ import {
   type Request,
   type ShownParts,
 } from "@quorate/core/internal";
-import { requestSchema } from "@quorate/wire/internal";
+import { requestSchema, toBase64 } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import { blocksSchema, type CertificateEvidence, evidenceSchema } from "../../chain/evidence/evidence.ts";
@@ -68,9 +68,6 @@ const MAX_HASHES = 2 * MAX_FILES;
 
 /** In seconds. Each market sets its own window limits. */
 const ANY_WINDOW = { minWindow: 1, maxWindow: 2 ** 32 - 1 };
-
-/** Few enough to be the arguments of one call. */
-const BASE64_CHUNK_BYTES = 8_192;
 
 const hash = hexSchema(32);
 const bytes = z.codec(z.base64(), z.instanceof(Uint8Array<ArrayBufferLike>), {
@@ -211,14 +208,6 @@ export function readCertificate(text: string): Certificate | Coded<MalformedData
     return { code: "impossibleRequest", detail: error.message };
   }
   return certificate;
-}
-
-/** Bytes as a certificate's JSON has them. */
-export function toBase64(value: Uint8Array): string {
-  let letters = "";
-  for (let offset = 0; offset < value.length; offset += BASE64_CHUNK_BYTES)
-    letters += String.fromCharCode(...value.subarray(offset, offset + BASE64_CHUNK_BYTES));
-  return btoa(letters);
 }
 
 /** How much of its job a certificate shows. */
