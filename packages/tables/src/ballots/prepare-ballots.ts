@@ -16,7 +16,6 @@ import { requireValues } from "../select-columns.ts";
 import { writeTable } from "../write-table.ts";
 import { findMisspelling } from "./misspelled.ts";
 import { createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
-import { restoreNames } from "./restore-names.ts";
 import { settleSecondVotes } from "./second-votes.ts";
 
 /**
@@ -25,14 +24,13 @@ import { settleSecondVotes } from "./second-votes.ts";
  * @throws TableProblem if the table isn't what the mapping and the settings were made for.
  */
 export function prepareBallots(
-  cells: Cells,
+  original: Cells,
   program: TableProgram,
   given: TableMapping,
   options: PrepareOptions,
 ): PreparedTable {
   const { settings = {} } = options;
   const candidates = splitNames(settings.candidates);
-  const original = restoreNames(cells, given, candidates);
   const mapping = respell(given, original.columns);
   requireDistinctFilters(given, original.columns);
   requireSameColumns(mapping, original.columns);
