@@ -93,7 +93,7 @@ export type CaveatData = Plain<
 export type TableDoubt = "tableGuessed" | "tableChosen" | "tableTotals" | "tableUnsafe" | "tableRows" | "privateFilter";
 
 /** In what a table's reading can differ from the announced one. */
-export type TableTopic = "columns" | "filters" | "lines" | "options";
+export type TableTopic = "columns" | "filters" | "lines" | "spellings" | "exemptIds" | "options";
 
 /** How someone could have chosen a draw's seed, or drawn again. */
 export type DrawDoubt = "typed" | "unchecked" | "date" | "block" | "note" | "testBeacon" | "unnamed" | "others";

@@ -28,6 +28,8 @@ export type Ranking = {
    */
   readonly layout: "ranks" | "reversed" | "list";
   readonly columns: readonly string[];
+  /** For `list`: what stands between two names. Default: `;`. */
+  readonly separator?: string | undefined;
 };
 
 /** What a table means to a ready program. It names every column, so nothing is guessed. */
@@ -45,6 +47,12 @@ export type TableMapping = Omit<ReadOptions, "name" | "expected" | "keepLines" |
   readonly unique?: string | undefined;
   /** For `stv` with `candidates`: the column of times, so that a voter's latest ballot counts. It needs `unique`. */
   readonly time?: string | undefined;
+  /** For `stv`: by candidate, mark or rank, the other texts that are read as it. */
+  readonly spellings?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** For `stv`: the values of `unique` that aren't one voter's, such as `anonymous`. */
+  readonly exemptIds?: readonly string[] | undefined;
+  /** Texts that the organizer has seen, and leaves as they are. They're no rule, and no job or link has them. */
+  readonly confirmed?: readonly string[] | undefined;
   readonly where?: RowFilters | undefined;
   /** Whether the last line is a total, which doesn't count. A table that ends otherwise is an error. Default: detected. */
   readonly endsWithTotal?: boolean | undefined;

@@ -12,7 +12,7 @@ const mapping: TableMapping = {
   version: 1,
   columns: {},
   ranking: { layout: "ranks", columns: ["Ada", "Ben", "Cleo"] },
-  where: { Type: { keep: ["Normal"], skip: ["Preview"] } },
+  where: { Type: { keep: ["Normal"], skip: ["Preview"], public: true } },
   unique: "Email",
   ignore: ["Time"],
   header: 2,
@@ -49,6 +49,29 @@ test("an announcement states its rules in words, and has the hash of hashRules",
   const raffle = await loadProgram({ program: "draw@1.2" }, { rehearse: true });
   const rules = hashRules(raffle, { draw }).hash;
   assert.deepEqual(readAnnouncement(DRAW), { rules, withoutTable: rules, isDraw: true });
+});
+
+test("an announcement and its hash have the spellings, exempt IDs and separator, but no confirmed text", () => {
+  const ranking = { layout: "list", columns: ["Ballot"] } as const;
+  const write = (changes: Partial<TableMapping>): string =>
+    writeAnnouncement({ program: stv, settings, mapping: { ...mapping, ranking, ...changes } });
+
+  const texts = [
+    {},
+    { spellings: { Ada: ["A: 1", "Ada (I)"], overvote: ["over"] } },
+    { exemptIds: ["anonymous"] },
+    { ranking: { ...ranking, separator: " > " } },
+  ].map(write);
+  for (const text of texts) assert.partialDeepStrictEqual(readAnnouncement(text), { rules: text.slice(-66) });
+  assert.equal(new Set(texts.map((text) => text.slice(-66))).size, texts.length);
+
+  const idle = {
+    confirmed: ["Mickey"],
+    spellings: { Ada: [] },
+    exemptIds: [],
+    ranking: { ...ranking, separator: ";" },
+  };
+  assert.equal(write(idle), texts[0]);
 });
 
 test("an announcement says how its table ends", () => {

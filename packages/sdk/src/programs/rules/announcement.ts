@@ -49,6 +49,9 @@ const LABELS = {
   keep: "Rows that count, by ",
   skip: "Rows left out, by ",
   unique: "No value twice in",
+  separator: "Between the names of a ballot",
+  spelling: "Also read as ",
+  exemptIds: "IDs that are not one voter",
   ignore: "Ignored columns",
   end: "Last line of the table",
   keepLines: "Lines that count as data",
@@ -136,7 +139,7 @@ export function hashAnnouncement(announcement: Announcement): Readonly<Record<"r
 
 function describeMapping(mapping: TableMapping): readonly Line[] {
   const choices = toChoices({ mapping }, []);
-  const { ranking, unique, ignore = [], endsWithTotal } = choices;
+  const { ranking, unique, spellings = {}, exemptIds = [], ignore = [], endsWithTotal } = choices;
   const filters = Object.entries(mapping.where ?? {}).filter(([, filter]) => filter.public !== false);
   // The hash leaves out a role that its column's heading names.
   const { columns = {} } = normalizeChoices(choices) as Partial<TableMapping>;
@@ -149,6 +152,9 @@ function describeMapping(mapping: TableMapping): readonly Line[] {
       [LABELS.skip + quote(column), skip.toSorted()],
     ]),
     [LABELS.unique, toList(unique)],
+    [LABELS.separator, toList(ranking?.separator)],
+    ...Object.entries(spellings).map(([key, texts]): Line => [LABELS.spelling + quote(key), texts]),
+    [LABELS.exemptIds, exemptIds],
     [LABELS.ignore, ignore.toSorted()],
     [LABELS.end, endsWithTotal === undefined ? [] : [endsWithTotal ? TOTAL : NO_TOTAL]],
     ...Object.entries(FORMATS).map(([name, label]): Line => [label, toList(mapping[name as keyof typeof FORMATS])]),
@@ -180,7 +186,10 @@ function parseMapping(lines: ReadonlyMap<string, readonly string[]>): TableMappi
       .map(([label, values]) => [unquote(label.slice(prefix.length)), values]);
 
   const skipped = new Map(listNamed(LABELS.skip));
-  const filters = listNamed(LABELS.keep).map(([column, keep]) => [column, { keep, skip: skipped.get(column) ?? [] }]);
+  const filters = listNamed(LABELS.keep).map(([column, keep]) => [
+    column,
+    { keep, skip: skipped.get(column) ?? [], public: true },
+  ]);
   const [layout, label = ""] = Object.entries(LAYOUTS).find(([, each]) => lines.has(each)) ?? [];
   const format = Object.fromEntries(Object.entries(FORMATS).map(([name, each]) => [name, lines.get(each)?.[0]]));
 
@@ -189,8 +198,10 @@ function parseMapping(lines: ReadonlyMap<string, readonly string[]>): TableMappi
     ...format,
     header: format.header && Number(format.header),
     columns: Object.fromEntries(listNamed(LABELS.column).map(([role, [name]]) => [role, name])),
-    ranking: layout && { layout, columns: lines.get(label) },
+    ranking: layout && { layout, columns: lines.get(label), separator: lines.get(LABELS.separator)?.[0] },
     unique: lines.get(LABELS.unique)?.[0],
+    spellings: Object.fromEntries(listNamed(LABELS.spelling)),
+    exemptIds: lines.get(LABELS.exemptIds),
     where: Object.fromEntries(filters),
     ignore: lines.get(LABELS.ignore),
     endsWithTotal: lines.get(LABELS.end)?.includes(TOTAL),

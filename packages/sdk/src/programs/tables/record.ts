@@ -6,7 +6,7 @@ import { sha256 } from "viem";
 import * as z from "zod";
 
 /** Every choice about how a table is read. Filters only list the values that count. */
-export type TableChoices = Partial<Omit<TableMapping, "version">> &
+export type TableChoices = Partial<Omit<TableMapping, "version" | "confirmed">> &
   Pick<ReadOptions, "keepLines" | "skipLines"> & {
     /** The requester typed `total-line=data`, so no line is a total. */
     readonly hasNoTotals?: true | undefined;
@@ -15,6 +15,11 @@ export type TableChoices = Partial<Omit<TableMapping, "version">> &
     /** Filters whose values stay with the requester. No rules hash covers them. */
     readonly privateFilters?: Readonly<Record<string, LineFilter>> | undefined;
   };
+
+/** The rules that an organizer can add after the announcement. */
+export type BallotRules = Pick<TableMapping, "spellings" | "exemptIds">;
+
+type Ranking = NonNullable<TableMapping["ranking"]>;
 
 /** How one of a job's files was made. */
 export type RecordedTable = {
@@ -78,9 +83,17 @@ const mappingShape = {
   dates: z.enum(["dmy", "mdy"]).optional(),
   hiddenRows: z.enum(["keep", "skip"]).optional(),
   columns: z.record(text, text).default({}),
-  ranking: z.strictObject({ layout: z.enum(["ranks", "reversed", "list"]), columns: texts.min(1) }).optional(),
+  ranking: z
+    .strictObject({
+      layout: z.enum(["ranks", "reversed", "list"]),
+      columns: texts.min(1),
+      separator: text.min(1).optional(),
+    })
+    .optional(),
   unique: text.optional(),
   time: text.optional(),
+  spellings: z.record(text, texts).optional(),
+  exemptIds: texts.optional(),
   where: z.record(text, filter).optional(),
   ignore: texts.default([]),
   endsWithTotal: z.boolean().optional(),
@@ -90,6 +103,7 @@ const mappingSchema = z.strictObject({
   ...mappingShape,
   where: z.record(text, filter.extend({ public: z.boolean().optional() })).optional(),
   decimalExample: z.enum(["1.234", "1,234"]).optional(),
+  confirmed: texts.optional(),
 });
 const choicesSchema = z.strictObject({
   ...mappingShape,
@@ -100,7 +114,7 @@ const choicesSchema = z.strictObject({
   hasNoTotals: z.literal(true).optional(),
 });
 const recordSchema = z.strictObject({
-  version: z.literal([1, 2, 3]),
+  version: z.literal([1, 2, 3, 4]),
   options: choicesSchema,
   tables: z.array(
     z.strictObject({
@@ -159,6 +173,8 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
     ranking,
     unique,
     time,
+    spellings,
+    exemptIds,
     where = {},
     ignore,
     keepLines,
@@ -177,9 +193,10 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
   const entries = Object.entries({
     ...format,
     columns: Object.fromEntries(Object.entries(columns).filter((pair) => !isImplied(pair))),
-    ranking: ranking && { layout: ranking.layout, columns: toSet(ranking.columns) },
+    ranking: ranking && { ...withoutDefaultSeparator(ranking), columns: toSet(ranking.columns) },
     unique,
     time,
+    ...sortBallotRules({ spellings, exemptIds }),
     where: Object.fromEntries(Object.entries(where).map(([column, { keep }]) => [column, toSet(keep)])),
     ignore: toSet(ignore),
     keepLines: toSet(keepLines),
@@ -190,6 +207,25 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
   return Object.fromEntries(entries.filter(([, value]) => !isEmpty(value)));
 }
 
+/** A mapping's spellings and exempt IDs in one order, without empty lists. A screen adds them in the order of rows. */
+export function sortBallotRules({ spellings = {}, exemptIds = [] }: BallotRules): BallotRules {
+  const toSet = (items: readonly string[] = []): readonly string[] => [...new Set(items)].sort();
+  const spelled = toSet(Object.keys(spellings)).flatMap((key) =>
+    spellings[key]?.length ? [[key, toSet(spellings[key])] as const] : [],
+  );
+
+  return {
+    ...(spelled.length > 0 && { spellings: Object.fromEntries(spelled) }),
+    ...(exemptIds.length > 0 && { exemptIds: toSet(exemptIds) }),
+  };
+}
+
+/** Stating the default changes neither a record nor a hash. */
+export function withoutDefaultSeparator(ranking: Ranking): Ranking {
+  const { separator = ";", ...rest } = ranking;
+  return separator === ";" || ranking.layout !== "list" ? rest : ranking;
+}
+
 /** Whether a table is read as its headings say, with no option. */
 export function isPlainReading(choices: TableChoices): boolean {
   return Object.keys(normalizeChoices(choices)).length === 0;
@@ -197,14 +233,17 @@ export function isPlainReading(choices: TableChoices): boolean {
 
 /**
  * A checker refuses unknown members. So each version of the record that adds something has its own line, in a repeated
- * member: parsing the whole note gives version 1, and its first line is version 2.
+ * member: parsing the whole note gives version 1, and its first line is version 2. Version 4 stands alone, because a
+ * checker that passed over its members would give a wrong verdict.
  */
 export function serializeRecord(record: TableRecord): string {
+  const write = (version: number, members: TableRecord): string => JSON.stringify({ version, ...members });
+  if (needsFourthVersion(record)) return write(4, record);
+
   const second = mapChoices(record, ({ endsWithTotal, ...choices }) => choices);
   const tables = second.tables.map(({ reasons, ...table }) => table);
   const first = mapChoices({ ...second, tables }, ({ skipHashes, ...choices }) => choices);
 
-  const write = (version: number, members: TableRecord): string => JSON.stringify({ version, ...members });
   const fitsSecond = write(2, second) === write(2, record);
   const hasFirst = !tables.some(({ choices, stale }) => choices.privateFilters ?? stale);
   if (fitsSecond && !hasFirst) return write(2, second);
@@ -213,6 +252,12 @@ export function serializeRecord(record: TableRecord): string {
   const newer = fitsSecond ? [write(2, second)] : [write(2, second), write(3, record)];
   const last = hasFirst ? write(1, first) : JSON.stringify({ version: 3 });
   return `{${newer.map((text) => `"version":${text},\n`).join("")}${last.slice(1)}`;
+}
+
+function needsFourthVersion({ options, tables }: TableRecord): boolean {
+  return [options, ...tables.map(({ choices }) => choices)].some(
+    ({ spellings, exemptIds, ranking }) => (spellings ?? exemptIds ?? ranking?.separator) !== undefined,
+  );
 }
 
 function mapChoices({ options, tables }: TableRecord, map: (choices: TableChoices) => TableChoices): TableRecord {

@@ -196,15 +196,31 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
 }
 
 function toMapping(choices: TableChoices, cells: Cells): TableMapping {
-  const { columns = {}, ranking, unique, time, delimiter, decimal, dates, endsWithTotal } = choices;
+  const {
+    columns = {},
+    ranking,
+    unique,
+    time,
+    spellings,
+    exemptIds,
+    delimiter,
+    decimal,
+    dates,
+    endsWithTotal,
+  } = choices;
 
   // No rules hash covers a private filter. One that gets no caveat must have no effect, not even on the columns.
   const restored = new Map(
-    listPickingFilters(choices).map(([name, filter]) => [name, restoreFilter(cells, name, filter)]),
+    listPickingFilters(choices).map(([name, filter]) => [
+      name,
+      { ...restoreFilter(cells, name, filter), public: false },
+    ]),
   );
-  const where = { ...Object.fromEntries(restored), ...choices.where };
+  const shown = Object.entries(choices.where ?? {}).map(([name, filter]) => [name, { ...filter, public: true }]);
+  const where = { ...Object.fromEntries(restored), ...Object.fromEntries(shown) };
   const ignore = (choices.ignore ?? []).filter((name) => !restored.has(name));
-  return { version: 1, columns, ignore, ranking, unique, time, where, delimiter, decimal, dates, endsWithTotal };
+  const ballotRules = { ranking, unique, time, spellings, exemptIds };
+  return { version: 1, columns, ignore, ...ballotRules, where, delimiter, decimal, dates, endsWithTotal };
 }
 
 /**

@@ -183,3 +183,17 @@ test("finds the hash of an original that a job doesn't include", () => {
     true,
   ]);
 });
+
+test("only a record with a ballot's rules needs version 4, and none has a confirmed text", () => {
+  const write = (changes: Partial<TableMapping>): string | undefined => {
+    const mapping = parseTableMapping({ ...PLAIN, unique: "ID", ...changes });
+    return encodeTableRecord({ mapping }, [prepare({ mapping })]);
+  };
+  assert.equal(write({ confirmed: ["Mickey"], spellings: {}, exemptIds: [] }), write({}));
+
+  const note = write({ spellings: { Ada: ["b", "a"] }, exemptIds: ["none"] });
+  assert.match(note ?? "", /^\{"version":4,/);
+  assert.partialDeepStrictEqual(readTableRecord(withNote(note))?.tables, [
+    { choices: { spellings: { Ada: ["a", "b"] }, exemptIds: ["none"] } },
+  ]);
+});

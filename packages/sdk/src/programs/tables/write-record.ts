@@ -12,7 +12,9 @@ import {
   type RecordedTable,
   type StaleAnswer,
   serializeRecord,
+  sortBallotRules,
   type TableChoices,
+  withoutDefaultSeparator,
 } from "./record.ts";
 
 /** A table that was prepared for a program. */
@@ -94,7 +96,8 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
  */
 export function toChoices(options: PrepareOptions, withheld: readonly string[]): TableChoices {
   const { mapping, keepLines, skipLines } = options;
-  const { columns = options.columns ?? {}, ranking, unique, time, endsWithTotal } = mapping ?? {};
+  const { columns = options.columns ?? {}, unique, time, endsWithTotal } = mapping ?? {};
+  const ranking = mapping?.ranking && withoutDefaultSeparator(mapping.ranking);
   const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);
   const all: readonly (readonly [string, RowFilter])[] = mapping ? Object.entries(mapping.where ?? {}) : typed;
   const privateColumns = all
@@ -119,7 +122,8 @@ export function toChoices(options: PrepareOptions, withheld: readonly string[]):
 
   const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
   const format = { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines };
-  return { ...format, columns, ranking, unique, time, where, skipHashes, ignore, endsWithTotal };
+  const ballotRules = sortBallotRules(mapping ?? {});
+  return { ...format, columns, ranking, unique, time, ...ballotRules, where, skipHashes, ignore, endsWithTotal };
 }
 
 /** Drops the answer that the last line is a total, once the mapping states it. Its number would only fit this file. */

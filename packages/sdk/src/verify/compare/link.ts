@@ -37,6 +37,8 @@ const TABLE_TOPICS: Readonly<Record<string, TableTopic>> = {
   unique: "columns",
   time: "columns",
   ignore: "columns",
+  spellings: "spellings",
+  exemptIds: "exemptIds",
   where: "filters",
   skipHashes: "filters",
   keepLines: "lines",

@@ -7,7 +7,7 @@ import * as z from "zod";
 import { isDrawName, parseDrawName } from "../../chain/draws/draw-name.ts";
 import { addressSchema } from "../../common/schemas.ts";
 import type { Announcement } from "../../programs/rules/announcement.ts";
-import { parseTableMapping } from "../../programs/tables/record.ts";
+import { parseTableMapping, sortBallotRules } from "../../programs/tables/record.ts";
 import { toChoices } from "../../programs/tables/write-record.ts";
 
 /** Everything that a link fixes. */
@@ -55,7 +55,7 @@ export function encodeAnnouncement(announcement: LinkAnnouncement): unknown {
   const problem = findProblem(program, settings) ?? findUnstatedFilter(mapping);
   if (problem !== undefined) throw new FatalError("USAGE_PROGRAM", `${problem} Nothing was announced.`);
 
-  const rules = { settings, mapping: mapping && withoutPrivateFilters(mapping), keepLines, skipLines };
+  const rules = { settings, mapping: mapping && toPublicMapping(mapping), keepLines, skipLines };
   const organizer = { chainId, market, requester, name: parseDrawName(name) };
   return { type: TYPE, version: 1, ...organizer, program: program.sha256, ...rules };
 }
@@ -73,7 +73,7 @@ export function parseAnnouncement(json: unknown): LinkAnnouncement {
 
   const { chainId, market, requester, name, settings, keepLines, skipLines } = data;
   try {
-    const mapping = data.mapping === undefined ? undefined : withoutPrivateFilters(parseTableMapping(data.mapping));
+    const mapping = data.mapping === undefined ? undefined : toPublicMapping(parseTableMapping(data.mapping));
     const rules = { program, settings, mapping, keepLines, skipLines };
     return { chainId, market: getAddress(market), requester: getAddress(requester), name, ...rules };
   } catch (cause) {
@@ -102,15 +102,26 @@ function findUnstatedFilter(mapping: TableMapping | undefined): string | undefin
   return `A link shows the values of a public filter, so add "public": true or false to the filter on ${JSON.stringify(column)}.`;
 }
 
-/** As in a job's record, the column of a private filter counts as ignored. Every other filter says that it's public. */
-function withoutPrivateFilters(mapping: TableMapping): TableMapping {
-  const { where = {}, ...rest } = mapping;
-  const { ignore = [] } = toChoices({ mapping }, []);
+/**
+ * Leaves out the private filters, and the voters' texts that were confirmed. As in a job's record, the column of a
+ * private filter counts as ignored. A filter that a link shows is public, even if a stored link doesn't say so.
+ */
+function toPublicMapping(mapping: TableMapping): TableMapping {
+  const { where = {}, confirmed: _confirmed, spellings: _spellings, exemptIds: _exemptIds, ...rest } = mapping;
   const filters = Object.entries(where)
     .filter(([, filter]) => filter.public !== false)
     .map(([column, { keep, skip }]) => [column, { keep: keep.toSorted(), skip: skip?.toSorted(), public: true }]);
+  const { ignore = [] } = toChoices(
+    { mapping: { ...mapping, where: { ...where, ...Object.fromEntries(filters) } } },
+    [],
+  );
 
-  return { ...rest, ignore, ...(filters.length > 0 && { where: Object.fromEntries(filters) }) };
+  return {
+    ...rest,
+    ...sortBallotRules(mapping),
+    ignore,
+    ...(filters.length > 0 && { where: Object.fromEntries(filters) }),
+  };
 }
 
 function unreadable(): FatalError {

@@ -29,6 +29,8 @@ export const linkWording: LinkWording = {
     columns: "its columns",
     filters: "the rows that count",
     lines: "the lines that are left out",
+    spellings: "its spellings",
+    exemptIds: "the IDs that aren't one voter's",
     options: "its format or options",
   },
 };
