@@ -143,7 +143,7 @@ export {
 } from "./parsing/settings.ts";
 export { shellWord } from "./parsing/shell-word.ts";
 export { stripComments } from "./parsing/strip-comments.ts";
-export { decodeText, nameKey, visibleText, withoutSpaces } from "./parsing/text-input.ts";
+export { decodeText, nameKey, oneLine, visibleText, withoutSpaces } from "./parsing/text-input.ts";
 export { installPolyfills } from "./polyfills.ts";
 export {
   chainCommitments,

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { isQuorateError, visibleText } from "@quorate/core/internal";
+import { isQuorateError, oneLine, visibleText } from "@quorate/core/internal";
 import pc from "picocolors";
 import { packageFolder } from "../paths.ts";
 
@@ -113,11 +113,6 @@ export function createOutput(options: OutputOptions): Output {
       if (page !== undefined) stderr.write(`  see: ${page}\n`);
     },
   };
-}
-
-/** Puts untrusted text on one line, so that it can't pass for the CLI's own output. */
-export function oneLine(text: string): string {
-  return visibleText(text).replaceAll("\n", "\\n").replaceAll("\t", " ");
 }
 
 /** A live line that wraps can't be erased. */

@@ -67,3 +67,8 @@ export function visibleText(text: string): string {
       : `\\u${(character.codePointAt(0) as number).toString(16).padStart(4, "0")}`,
   );
 }
+
+/** Puts untrusted text on one line, so that it can't pass for a message of its own. */
+export function oneLine(text: string): string {
+  return visibleText(text).replaceAll("\n", "\\n").replaceAll("\t", " ");
+}

@@ -1,12 +1,12 @@
 // `quorate check LINK`: shows a link's rules, and verifies each of its results.
 import { FatalError, RetryableError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { summarizeResult } from "@quorate/programs";
 import type { Certificate, CheckedLink } from "@quorate/sdk";
 import { checkLink, getKeptUntil, type LinkSource, type OpenedLink, openLink } from "@quorate/sdk/internal/links";
 import { type Context, reloadContext } from "../../framework/context.ts";
 import { requireGreen } from "../../framework/require-green.ts";
 import { parseAddress } from "../../input/units.ts";
-import { oneLine } from "../../output/output.ts";
 import {
   type CheckOptions,
   describeCheck,

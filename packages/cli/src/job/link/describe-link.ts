@@ -1,7 +1,8 @@
 // What the commands print about a link. Its texts are the organizer's, so each stays on its line.
+
+import { oneLine } from "@quorate/core/internal";
 import { getSettingName } from "@quorate/programs/internal";
 import { type LinkAnnouncement, listAnnouncedSettings, listTableRules } from "@quorate/sdk/internal/links";
-import { oneLine } from "../../output/output.ts";
 
 /** The rules as lines of text. */
 export function describeRules(announcement: LinkAnnouncement): readonly string[] {

@@ -1,4 +1,11 @@
-import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core/internal";
+import {
+  encryptedBytes,
+  oneLine,
+  type Package,
+  RetryableError,
+  requirementsOf,
+  writeNumber,
+} from "@quorate/core/internal";
 import { findTermsProblem } from "@quorate/sdk/internal";
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/internal/jobs";
 import {
@@ -16,7 +23,6 @@ import { readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { toDurationFlag, toSizeFlag } from "../../input/units.ts";
 import { getRelayClient } from "../../network/relay-client.ts";
-import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
 
 /** Formats the option that sets a job parameter to a given value. */

@@ -4,6 +4,7 @@ import {
   type Address,
   FatalError,
   isQuorateError,
+  oneLine,
   type Package,
   RetryableError,
   readProgramResult,
@@ -13,7 +14,6 @@ import type { Certificate, CheckCertificateOptions, CheckedCertificate } from "@
 import { getVerdictName } from "@quorate/sdk/internal/jobs";
 import { taskTable } from "@quorate/sdk/internal/tasks";
 import type { Context } from "../../framework/context.ts";
-import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
 import { getOriginRpc } from "../request/origins.ts";
 import { summarize } from "./print-result.ts";

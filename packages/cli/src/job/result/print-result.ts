@@ -1,8 +1,8 @@
-import { type Package, readProgramResult, readTaskResults } from "@quorate/core/internal";
+import { oneLine, type Package, readProgramResult, readTaskResults } from "@quorate/core/internal";
 import { type ResultSummary, summarizeResult } from "@quorate/programs";
 import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { Context } from "../../framework/context.ts";
-import { formatTable, oneLine } from "../../output/output.ts";
+import { formatTable } from "../../output/output.ts";
 
 /** Fetches the package that a result came from, or undefined if it's unavailable. */
 export type PackageSource = () => Promise<Package | undefined>;

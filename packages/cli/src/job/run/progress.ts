@@ -1,6 +1,7 @@
 // Displays a run's events: a few live lines in a terminal, a line per stage in a log, and every step with --verbose.
 
 import type { Address, Hex } from "@quorate/core/internal";
+import { oneLine } from "@quorate/core/internal";
 import {
   type AttemptOutcome,
   getJobCost,
@@ -14,7 +15,6 @@ import { showConfirming } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";
-import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
 import { chooseCommand } from "../link/unpublished-jobs.ts";
 
