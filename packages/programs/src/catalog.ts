@@ -12,7 +12,6 @@ import { statistics } from "./descriptions/statistics.ts";
 import { stv, stvWithBlt, stvWithCandidates } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
 import { totals } from "./descriptions/totals.ts";
-import { takesCandidates } from "./election.ts";
 import { files } from "./generated/files.ts";
 import { MAX_LINES } from "./max-lines.ts";
 import type { Program } from "./program.ts";
@@ -69,14 +68,11 @@ export const newestPrograms: readonly Program[] = programs.filter((program) => f
 /**
  * Finds a ready program by name: `draw` for the newest version, or `draw@1.0` for a specific one.
  *
- * @param settings `stv` means 1.1 unless they state the `candidates`, because an election may be under way.
- *   `reward-root` means 1.2 unless they need 1.3, because a contract may have agreed on its package.
+ * @param settings `reward-root` means 1.2 unless they need 1.3, because a contract may have agreed on its package.
  */
 export function findProgram(text: string, settings?: Readonly<Record<string, string>>): Program | undefined {
-  const isChosen = (program: Program): boolean => {
-    if (program.name === "reward-root" && program.version === "1.3") return needsMoreTrees(settings);
-    return !takesCandidates(program) || settings?.candidates !== undefined;
-  };
+  const isChosen = ({ name, version }: Program): boolean =>
+    name !== "reward-root" || version !== "1.3" || needsMoreTrees(settings);
   return programs.findLast(
     (program) => text === `${program.name}@${program.version}` || (text === program.name && isChosen(program)),
   );

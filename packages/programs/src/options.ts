@@ -21,7 +21,11 @@ export function settingsProblem(
   const unknown = Object.keys(settings).find((given) => !names.includes(given));
   if (unknown !== undefined) return `${name} has no option "${unknown}". It has ${names.map(show).join(", ")}.`;
   const missing = options.find((option) => option.otherwise === undefined && !settings[option.name]?.trim());
-  if (missing !== undefined) return `${name} needs ${written(show(missing.name))}. ${missing.about}`;
+  if (missing !== undefined) {
+    const problem = `${name} needs ${written(show(missing.name))}. ${missing.about}`;
+    const isElection = missing.name === "candidates" && takesCandidates(program);
+    return isElection ? `${problem} For a count that is already under way without them, run stv@1.1.` : problem;
+  }
 
   // These rules are announced before there is a ballot to try them on.
   return takesCandidates(program) ? findElectionProblem(settings) : undefined;

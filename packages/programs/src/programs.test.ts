@@ -41,13 +41,10 @@ test("a name alone means the newest version", () => {
   assert.equal(findProgram("Draw.js"), undefined);
 });
 
-test("stv means 1.1 unless the candidates are stated", () => {
-  const stated = { candidates: "Ada; Bela" };
-  const found = [findProgram("stv"), findProgram("stv", { seats: "1" }), findProgram("stv@1.1", stated)];
-  assert.deepEqual(
-    [...found, findProgram("stv", stated), findProgram("stv@1.2")].map((program) => program?.version),
-    ["1.1", "1.1", "1.1", "1.2", "1.2"],
-  );
+test("stv needs its candidates, and names the version for a count under way", () => {
+  const problem = (name: string) => settingsProblem(findProgram(name) ?? assert.fail(name), { seats: "1" });
+  assert.match(problem("stv") ?? "", /needs the option "candidates".*stv@1\.1/);
+  assert.equal(problem("stv@1.1"), undefined);
 });
 
 test("refuses an election's wrong rules before there are ballots", () => {
@@ -96,8 +93,8 @@ test("the guide states every program's largest table", () => {
 });
 
 test("each description lists exactly the settings that its program accepts", async () => {
-  const chosenBySettings = ["stv@1.2", "reward-root@1.3"].map((id) => findProgram(id) ?? assert.fail(id));
-  for (const { name, options, source } of [...newestPrograms, ...chosenBySettings]) {
+  const others = ["stv@1.1", "reward-root@1.3"].map((id) => findProgram(id) ?? assert.fail(id));
+  for (const { name, options, source } of [...newestPrograms, ...others]) {
     const [, accepted = ""] = /^ {2}acceptSettings\(([^)]*)\);$/m.exec(await source()) ?? [];
     assert.deepEqual(accepted.match(/[\w-]+/g)?.sort(), options.map((option) => option.name).sort(), name);
   }
@@ -109,7 +106,7 @@ test("only a program that refuses totals is told that a line is data", () => {
 });
 
 test("recognizes a BLT file by its name or content, and a table with the columns 1 and 2 as a table", () => {
-  const format = (file: string, text: string, name = "stv"): unknown =>
+  const format = (file: string, text: string, name = "stv@1.1"): unknown =>
     nativeFormat(findProgram(name) ?? assert.fail(name), file, new TextEncoder().encode(text));
   assert.equal(format("ward.BLT", ""), "blt");
   assert.equal(format("ward.txt", '# Ward 1\r\n2 1\r\n4 1 2 0\r\n0\r\n"A"\r\n"B"\r\n"Title"'), "blt");

@@ -11,7 +11,7 @@ const [A, B, C] = ["a", "b", "c"].map((digit) => `0x${digit.repeat(40)}`);
 
 /** `|` stands for a line end. */
 async function prepare(name: string, text: string, options: PrepareOptions = {}): Promise<PreparedTable> {
-  const program = findProgram(name) ?? assert.fail(name);
+  const program = findProgram(name === "stv" ? "stv@1.1" : name) ?? assert.fail(name);
   const known = { ...options, expected: expectTable(program, options.settings) };
   return prepareTable(await readCells(Buffer.from(text.replaceAll("|", "\n")), known), program, options);
 }

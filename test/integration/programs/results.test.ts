@@ -52,7 +52,7 @@ test("stv: round by round as in a published count", async () => {
     ["Date defeated", 7.000000429, { Date: 4, Hazelnut: 7.000000712, Jalapeno: 7.000000798 }],
     ["Eggplant elected", 7.000000429, { Eggplant: 9, Cherry: 5, Grape: 7.000000631 }],
   ] as const;
-  const rounds = await rows("stv", table, "seats=4", "withdrawn=Banana; Fig");
+  const rounds = await rows("stv@1.1", table, "seats=4", "withdrawn=Banana; Fig");
   assert.deepEqual(
     rounds.map(({ event }) => event),
     published.map(([event]) => event),
@@ -68,10 +68,10 @@ test("stv: round by round as in a published count", async () => {
 
 test("stv: a tie stops the count until lots are drawn", async () => {
   const table = "1,2\nAda,\nAda,\nBela,Ada\n,Chidi\n";
-  assert.match(await run("stv", table, "seats=1"), /^Bela and Chidi are tied .*ties="Bela; Chidi"$/);
-  const [round] = await rows("stv", table, "seats=1", 'ties="Chidi; Bela"');
+  assert.match(await run("stv@1.1", table, "seats=1"), /^Bela and Chidi are tied .*ties="Bela; Chidi"$/);
+  const [round] = await rows("stv@1.1", table, "seats=1", 'ties="Chidi; Bela"');
   assert.equal(round?.event, "Chidi defeated");
-  assert.match(await run("stv", table, "seats=1", "withdrawn=Emil"), /nobody on the ballots is called "Emil"/);
+  assert.match(await run("stv@1.1", table, "seats=1", "withdrawn=Emil"), /nobody on the ballots is called "Emil"/);
 });
 
 test("quadratic-funding: matches Gitcoin's example, with and without a cap", async () => {

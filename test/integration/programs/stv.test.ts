@@ -12,7 +12,7 @@ type Count = {
 };
 
 const scottish = (lines: string, ...settings: readonly string[]): Promise<Count> =>
-  getResult("stv", `ballots,1,2,3\n${lines}\n`, "method=scottish", ...settings);
+  getResult("stv@1.1", `ballots,1,2,3\n${lines}\n`, "method=scottish", ...settings);
 
 test("reads the variants of BLT as it reads the same ballots in a table", async () => {
   const ballots = "4 1 2 0\n3 2 0\n2 3 2 0\n0\n";
@@ -26,13 +26,14 @@ test("reads the variants of BLT as it reads the same ballots in a table", async 
     "comments.blt": `# 9 9\n4 1 # four stand\n-4\n/* 7 1 0\n0 */\n4 4 1 - 2 0\n(b7) 1 2 2 0\n2 2 4 0\n2 3 2 0\n0 1 0\n0 # end\n"Ada" # first\n"Bela"\n"Chidi"\n"Gone"\n"Title"`,
     "mggg.csv": `3,1,\n4,1,2,\n3,2,\n2,3,2,\n"Candidate 1","Ada","Red, Green",\n"Candidate 2","Bela","",\n"Candidate 3","Chidi","Blue",\n""Ward"",`,
   };
-  const expected = await run("stv", "ballots,1,2\n4,Ada,Bela\n3,Bela,\n2,Chidi,Bela\n", "seats=1");
+  const expected = await run("stv@1.1", "ballots,1,2\n4,Ada,Bela\n3,Bela,\n2,Chidi,Bela\n", "seats=1");
   assert.deepEqual(JSON.parse(expected).elected, ["Bela"]);
-  for (const [name, text] of Object.entries(files)) assert.equal(await run("stv", { [name]: text }), expected, name);
+  for (const [name, text] of Object.entries(files))
+    assert.equal(await run("stv@1.1", { [name]: text }), expected, name);
 });
 
 test("keeps two candidates of a BLT file apart who share a name", async () => {
-  const { elected } = await getResult("stv", { "a.blt": "2 1\n1 1 0\n2 2 0\n0\nJo Roth\nJO ROTH\nWard" });
+  const { elected } = await getResult("stv@1.1", { "a.blt": "2 1\n1 1 0\n2 2 0\n0\nJo Roth\nJO ROTH\nWard" });
   assert.deepEqual(elected, ["JO ROTH (candidate 2)"]);
 });
 
@@ -51,8 +52,8 @@ test("refuses a BLT file that is damaged or can't be counted", async () => {
     ['2 1\n4 1 0\n0\n"A" "B"\n"Title"\n"Source"', /the names of 2 candidates/],
     [`2 1\n${names}`, /No ballot names a candidate/],
   ] as const;
-  for (const [text, expectedError] of refused) assert.match(await run("stv", { "a.blt": text }), expectedError);
-  assert.match(await run("stv", { "a.blt": `2 1\n4 1 0\n${names}` }, "seats=2"), /seats: a.blt says 1/);
+  for (const [text, expectedError] of refused) assert.match(await run("stv@1.1", { "a.blt": text }), expectedError);
+  assert.match(await run("stv@1.1", { "a.blt": `2 1\n4 1 0\n${names}` }, "seats=2"), /seats: a.blt says 1/);
 });
 
 test("refuses columns and cells that would be miscounted", async () => {
@@ -67,8 +68,8 @@ test("refuses columns and cells that would be miscounted", async () => {
     ["1,2\nA,skipped\nundervote,B", /would count as a candidate.*withdrawn="skipped; undervote"/],
     ["1,2\n-,A\n-,A\nB,-", /line 2: "-" would count as a candidate.*withdrawn="-"/],
   ] as const;
-  for (const [table, expectedError] of refused) assert.match(await run("stv", table, "seats=1"), expectedError);
-  assert.deepEqual((await getResult("stv", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
+  for (const [table, expectedError] of refused) assert.match(await run("stv@1.1", table, "seats=1"), expectedError);
+  assert.deepEqual((await getResult("stv@1.1", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
 });
 
 test("Scottish rule: the quota is whole, blank ballots don't raise it, and transfer values are cut off", async () => {
@@ -97,9 +98,9 @@ test("Scottish rule: a tie goes by the most recent stage at which the candidates
 test("Scottish rule: following the advice on lots finishes a count with two ties", async () => {
   const table = "ballots,1\n6,A\n6,B\n2,C\n2,D\n";
   const settings = ["method=scottish", "seats=3"];
-  assert.match(await run("stv", table, ...settings), /^A and B have the same surplus.*ties="A; B"$/);
-  assert.match(await run("stv", table, ...settings, 'ties="B; A"'), /^C and D are tied.*ties="B; A; C; D"$/);
-  const { rounds, elected } = await getResult<Count>("stv", table, ...settings, 'ties="B; A; c; D"');
+  assert.match(await run("stv@1.1", table, ...settings), /^A and B have the same surplus.*ties="A; B"$/);
+  assert.match(await run("stv@1.1", table, ...settings, 'ties="B; A"'), /^C and D are tied.*ties="B; A; C; D"$/);
+  const { rounds, elected } = await getResult<Count>("stv@1.1", table, ...settings, 'ties="B; A; c; D"');
   assert.deepEqual([rounds[1]?.event, elected], ["Surplus of B transferred", ["A", "B", "D"]]);
 });
 

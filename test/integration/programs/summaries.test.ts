@@ -48,7 +48,7 @@ for (const program of programs) {
 test("lists each candidate's votes in each round, by either method", async () => {
   const ballots = "ballots,1,2\n40,Ada,\n35,Bela,\n20,constructor,Bela\n";
   for (const method of ["meek", "scottish"]) {
-    const summary = await summarize("stv", ballots, "seats=1", `method=${method}`);
+    const summary = await summarize("stv@1.1", ballots, "seats=1", `method=${method}`);
     assert.deepEqual(summary?.votes?.rows, [
       ["Bela", "35", "55"],
       ["Ada", "40", "40"],

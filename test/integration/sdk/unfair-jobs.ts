@@ -224,7 +224,7 @@ export const unfairJobs: readonly UnfairJob[] = [
   ),
   unfair("the organizer decides a tied election", "everything", /haven't compared the settings \(.*ties/, async () =>
     js(
-      { "stv.js": await (findProgram("stv") as Program).source(), "ballots.csv": "ballots,1\n5,Ada\n5,Gus\n" },
+      { "stv.js": await (findProgram("stv@1.1") as Program).source(), "ballots.csv": "ballots,1\n5,Ada\n5,Gus\n" },
       { program: "stv.js", args: ["seats=1", "ties=Ada; Gus"] },
     ),
   ),

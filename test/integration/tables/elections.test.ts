@@ -210,15 +210,13 @@ test("weighted ballots are hidden, with a warning, unless they're announced as p
   assert.equal((await check(shown, { settings: SETTINGS })).verdict, "refused");
 });
 
-test("a call without candidates keeps its rules hash, and warns of ties, order and IDs", async () => {
-  const released = { settings: { winners: "1" } };
-  const announced = await load(released);
-  const pinned = await loadProgram({ program: "stv@1.1", ...released });
-  assert.equal(hashRules(announced).hash, hashRules(pinned).hash);
-  assert.match(announced.notes?.join() ?? "", /A tie would stop this count.*candidates/);
+test("a count without candidates has to name stv@1.1, which warns of order and IDs", async () => {
+  const settings = { winners: "1" };
+  await assert.rejects(load({ settings }), { code: "USAGE_PROGRAM", message: /candidates.*stv@1\.1/ });
   assert.equal((await load({ settings: SETTINGS })).notes, undefined);
 
-  const getWarning = async (file: string) => (await load(released, file)).notes?.join();
+  const getWarning = async (file: string) =>
+    (await loadProgram({ program: "stv@1.1", settings, files: { "t.csv": file } })).notes?.join();
   assert.match((await getWarning("1,2\nBo,Ada\nAda,Bo\n")) ?? "", /in your file's order/);
   assert.match((await getWarning("2 1\n(a@b.org) 1 1 0\n0\nAda\nBo\nTitle\n")) ?? "", /with any IDs/);
   assert.equal(await getWarning("1,2\nAda,Bo\nBo,Ada\n"), undefined);

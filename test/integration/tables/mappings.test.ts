@@ -16,7 +16,7 @@ import { seededRandom } from "@quorate/testkit";
 
 const SEED = Number(process.env.SEED ?? 72);
 const SETTINGS: Record<string, Record<string, string>> = {
-  stv: { winners: "1" },
+  "stv@1.1": { winners: "1" },
   "quadratic-funding": { pool: "1000" },
 };
 
@@ -54,17 +54,17 @@ const confirmWith =
 
 const EVEN = /"Park".*"500\.00".*"Pool".*"500\.00"/;
 const CASES: Record<string, [program: string, changes: Changes, right: RegExp, warning?: RegExp]> = {
-  "no-award": ["stv", {}, /"elected":\["NoAward"\]/],
-  "no-award-form": ["stv", {}, /"elected":\["NoAward"\]/],
-  "no-of-votes": ["stv", {}, /"elected":\["Ada"\]/],
+  "no-award": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
+  "no-award-form": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
+  "no-of-votes": ["stv@1.1", {}, /"elected":\["Ada"\]/],
   "worst-to-best": [
-    "stv",
+    "stv@1.1",
     { "Rank the designs from worst to best [Park]": "reversed" },
     /"elected":\["Harbor"\]/,
     /1 as the best rank/,
   ],
   "voted-twice": [
-    "stv",
+    "stv@1.1",
     { "Email Address": "unique" },
     /lines 4 and 5 have the same "Email Address"/,
     /Ignored: .*"Email Address"/,
@@ -97,7 +97,7 @@ for (const [name, [program, changes, right, warning]] of Object.entries(CASES)) 
 
 test("a candidate isn't dropped for a name that looks like an ID's heading", async () => {
   for (const name of ["Dr. No", "Ice Age", "Prime Number"]) {
-    const { files } = await load("stv", `ID,Ada,${name}\n1,2nd,1st\n2,2nd,1st\n`);
+    const { files } = await load("stv@1.1", `ID,Ada,${name}\n1,2nd,1st\n2,2nd,1st\n`);
     assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), `1,2\n${name},Ada\n${name},Ada\n`);
   }
 });
@@ -184,7 +184,7 @@ test(`no job has a column that was neither used, confirmed as ignored, nor named
     totals: [person("group", "Team"), amount("amount")],
     statistics: [amount("value")],
     draw: [person("name", "Guest")],
-    stv: [
+    "stv@1.1": [
       person("1", "First choice"),
       person("2", "2nd"),
       { ...amount("ballots"), headings: ["ballots", "Voter number", "Weight"] },

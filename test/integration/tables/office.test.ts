@@ -22,7 +22,7 @@ function getAdvice(outcome: Outcome): readonly string[] {
 it("the last ballots of a workbook count, although they name only one candidate", async () => {
   const rows = split("1,2|Ada Lund,Bela Roth|Ada Lund,Bela Roth|Bela Roth,Ada Lund|Bela Roth|Bela Roth|Bela Roth");
   for (const flags of [[], ["--header", "1"]]) {
-    const { ballots, elected } = getResult(await preview("stv", xlsx({ rows }), ["seats=1"], flags));
+    const { ballots, elected } = getResult(await preview("stv@1.1", xlsx({ rows }), ["seats=1"], flags));
     assert.deepEqual([ballots, elected], [6, ["Bela Roth"]]);
   }
 });
@@ -52,12 +52,12 @@ it("1.250 is ambiguous in every file format, and each answer gives the matching 
 it("second choices count under the headings Choice 1 and Choice 2", async () => {
   const file = `Choice 1,Choice 2\n${"Ada,Bela\n".repeat(4)}${"Bela,Chidi\n".repeat(3)}${"Chidi,Bela\n".repeat(2)}`;
   for (const flags of [[], ["--column", "1=Choice 1"]])
-    assert.deepEqual(getResult(await preview("stv", file, ["seats=1"], flags)).elected, ["Bela"]);
+    assert.deepEqual(getResult(await preview("stv@1.1", file, ["seats=1"], flags)).elected, ["Bela"]);
 });
 
 it("a blank ballot doesn't make the next one a heading", async () => {
   const file = "1,2\nAda,Bela\nAda,Bela\n,\nBela,Ada\nAda,Chidi\n";
-  assert.deepEqual(getResult(await preview("stv", file, ["seats=1"])).elected, ["Ada"]);
+  assert.deepEqual(getResult(await preview("stv@1.1", file, ["seats=1"])).elected, ["Ada"]);
 });
 
 it("neither a title nor a heading takes part in a draw, and the first person of a bare list does", async () => {

@@ -45,7 +45,7 @@ const LAYOUTS: Record<string, Field[]> = {
   statistics: [id, day, person, team, read(measure, "value")],
   "reward-root": [id, person, read(wallet, "account"), read(amount, "amount")],
   settlement: [read(flat, "meter"), day, read({ ...amount, headings: ["Reading", "kWh"] }, "reading")],
-  stv: [day, email, choice(1), choice(2), choice(3)],
+  "stv@1.1": [day, email, choice(1), choice(2), choice(3)],
 };
 
 const tables = fc.constantFrom(...Object.entries(LAYOUTS)).chain(([program, fields]) =>

@@ -23,7 +23,7 @@ const tables: Readonly<Record<string, readonly [Known, ...string[]]>> = {
     `seed=${"7".repeat(64)}`,
     "from=a test",
   ],
-  stv: [
+  "stv@1.1": [
     table(
       "Choice 1,Choice 2,Choice 3",
       "1,2,3 | Ada Lund,Bela Roth, | Ada Lund,Jörg,Bela Roth | Jörg,Bela Roth,Ada Lund | Ada Lund,, | Jörg,Bela Roth, | Bela Roth,, | Bela Roth,, | Bela Roth,,",
@@ -97,7 +97,7 @@ function comparable(name: string, { result }: Extract<Outcome, { result: string 
     : result;
 }
 
-for (const name of new Set(programs.map((program) => program.name))) {
+for (const name of new Set(programs.map(({ name }) => (name === "stv" ? "stv@1.1" : name)))) {
   it(`${name} gives the clean table's result however it was saved, or says which option decides`, async (t) => {
     const [known, ...settings] = tables[name] ?? assert.fail(`Add a table for ${name}.`);
     const clean = await preview(
@@ -107,7 +107,7 @@ for (const name of new Set(programs.map((program) => program.name))) {
       name === "statistics" ? ["--decimal", "."] : [],
     );
     assert.ok("result" in clean, JSON.stringify(clean));
-    const random = createRandom(SEED * 1_000 + name.length + name.charCodeAt(2));
+    const random = createRandom(SEED * 1_000 + name.replace(/@.*/, "").length + name.charCodeAt(2));
     const counts = { right: 0, refused: 0, clear: 0 };
     for (let variant = 0; variant < VARIANTS; variant += 1) {
       const saved = save(known, random);

@@ -168,7 +168,7 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "",
     about,
     ...(name === "stv" && version === "1.1"
-      ? ["For a new election, state its candidates, so that no ballot can stop it: quorate program show stv@1.2"]
+      ? ["For a new election, use the newest version, which no ballot can stop: quorate program show stv"]
       : []),
     ...(name === "reward-root" && version === "1.2"
       ? ["For the trees of merkletreejs and Uniswap, or a file of all proofs: quorate program show reward-root@1.3"]

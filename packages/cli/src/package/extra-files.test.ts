@@ -29,7 +29,7 @@ test("sends a BLT file unchanged, and warns if it isn't UTF-8", async (t) => {
   for (const encoding of ["utf8", "latin1"] as const) {
     const bytes = Buffer.from('2 1\n3 1 2 0\n0\n"Bär"\n"Lund"\n"Ward"\n', encoding);
     writeFileSync(join(folder, "ward.blt"), bytes);
-    const { files, notes = [] } = await loadPackage("stv", { data: [join(folder, "ward.blt")] }, folder);
+    const { files, notes = [] } = await loadPackage("stv@1.1", { data: [join(folder, "ward.blt")] }, folder);
     assert.ok(bytes.equals(files.get("ward.blt") ?? Buffer.of()));
     assert.equal(/isn't UTF-8/.test(notes.join()), encoding === "latin1");
   }

@@ -47,7 +47,7 @@ test("a setting's alias builds the same package as its original name, and a conf
     ["stv", "winners", "seats"],
     ["retro-funding", "min-votes", "quorum"],
   ] as const) {
-    const { example } = programs.find((program) => program.name === name) as (typeof programs)[number];
+    const { example } = programs.findLast((program) => program.name === name) as (typeof programs)[number];
     writeFileSync(example.file, example.text);
     const others = Object.entries(example.options).flatMap(([key, value]) =>
       key === setting ? [] : `${key}=${value}`,
@@ -97,10 +97,11 @@ test("finds a ready program's columns under other names, and asks if several cou
 });
 
 test("each ready program's example is sent unchanged, unless it has a column to spare or ballots to sort", async () => {
-  for (const { name, example } of programs) {
+  for (const { name, version, example } of programs) {
     writeFileSync(example.file, example.text);
     const settings = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
-    const { files, tables } = await loadPackage(name, { ...limits, data: [example.file], set: settings }, folder);
+    const id = `${name}@${version}`;
+    const { files, tables } = await loadPackage(id, { ...limits, data: [example.file], set: settings }, folder);
     const isUnchanged = new TextDecoder().decode([...files.values()][1]) === example.text;
     assert.equal(isUnchanged, tables?.[0]?.unused.length === 0 && !("candidates" in example.options), name);
   }
@@ -148,7 +149,7 @@ test("never confuses a file with a ready program of the same name", async (t) =>
   writeFileSync("stv", "export default 1");
   t.after(() => rmSync("stv"));
   const { message } = await assertCode(() => loadPackage("stv", limits, folder), "USAGE_PROGRAM");
-  assert.match(message, /\.\/stv .* stv@1\.1/);
+  assert.match(message, /\.\/stv .* stv@1\.2/);
   for (const [path, options] of [
     ["stv", { ...limits, runtime: "js" }],
     ["./stv", { ...limits, runtime: "js" }],

@@ -1,6 +1,6 @@
 // What an organizer has to know about a count before they announce or pay for it.
 import type { Package } from "@quorate/core";
-import { nativeFormat, type Program, settingsOf, takesCandidates } from "@quorate/programs/internal";
+import { nativeFormat, type Program, takesCandidates } from "@quorate/programs/internal";
 import { createRowFilter } from "@quorate/tables/internal";
 import { quote } from "../programs/tables/describe-choices.ts";
 import { areBallotsSorted, canShowBallots } from "../programs/tables/sort-ballots.ts";
@@ -9,7 +9,7 @@ import type { OptionSpelling } from "./types.ts";
 
 type Misspelling = NonNullable<NonNullable<PreparedFile["input"]["ballots"]>["misspelling"]>;
 
-/** Warns about a count without `candidates`: a tie can stop it, and its ballots are sent as they are. */
+/** Warns about ballots that can identify voters. */
 export function listCountWarnings(program: Program, pkg: Package, { option }: OptionSpelling): readonly string[] {
   if (program.name !== "stv") return [];
 
@@ -17,23 +17,13 @@ export function listCountWarnings(program: Program, pkg: Package, { option }: Op
   const data = [...files].filter(([name]) => name !== manifest.program);
   if (takesCandidates(program)) return data.length === 0 || canShowBallots(pkg) ? [] : [describeWeights(option)];
 
-  const stated = option("settings", "candidates=NAMES");
-  const version = program.version === "1.0" ? "use stv@1.2 with" : "add";
-  if (data.length === 0) {
-    const tie = settingsOf(manifest.args).ties?.trim() ? "A tie with a candidate who isn't in ties" : "A tie";
-    return [
-      `${tie} would stop this count, and so can a spoiled ballot. Settling it afterward changes the rules hash. ` +
-        `Unless you've already announced it, ${version} ${stated}, which nothing that a voter enters can stop.`,
-    ];
-  }
-
   return data
     .filter(([, bytes]) => !areBallotsSorted(bytes))
     .map(([name, bytes]) => {
       const extras = nativeFormat(program, name, bytes) ? "IDs and weights" : "weights";
       return (
         `Providers get the ballots in your file's order, with any ${extras}, which can reveal who voted how. ` +
-        `For a new election, ${version} ${stated}, which sorts them and sends no IDs.`
+        "For a new election, use stv without a version, which sorts them and sends no IDs."
       );
     });
 }

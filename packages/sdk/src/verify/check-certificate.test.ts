@@ -101,7 +101,7 @@ describe("the first sentence", () => {
       [{ withdrawn: "Ada" }, ["rulesUnconfirmed"]],
       [{ ties: " " }, ["rulesUnconfirmed"]],
     ] as const) {
-      const pkg = await examplePackage(findProgram("stv") as Program, { options: { seats: "1", ...setting } });
+      const pkg = await examplePackage(findProgram("stv@1.1") as Program, { options: { seats: "1", ...setting } });
       const { caveats } = await check(certify({ prepared: makePackage(pkg) }), { program: "stv" });
       assert.deepEqual(
         caveats.map(({ id, reason }) => reason ?? id),

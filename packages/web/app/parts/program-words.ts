@@ -3,8 +3,6 @@ import type { Program } from "@quorate/programs";
 /** A ready program as people choose it. */
 export type ProgramWords = {
   readonly name: string;
-  /** What a new form starts with. A name alone can mean an earlier version, for the links that were shared with it. */
-  readonly id: string;
   /** The task that the program does for the user. */
   readonly title: string;
   readonly note: string;
@@ -30,12 +28,10 @@ const everyday: typeof forOthers = [
   ["chart", "Chart", "One bar for each name."],
 ];
 
-const NEW_FORMS: Readonly<Record<string, string>> = { stv: "stv@1.2" };
-
 /** Titles and descriptions of the ready programs. */
 export const programWords: readonly ProgramWords[] = [
-  ...forOthers.map(([name, title, note]) => ({ name, id: NEW_FORMS[name] ?? name, title, note, isForOthers: true })),
-  ...everyday.map(([name, title, note]) => ({ name, id: NEW_FORMS[name] ?? name, title, note, isForOthers: false })),
+  ...forOthers.map(([name, title, note]) => ({ name, title, note, isForOthers: true })),
+  ...everyday.map(([name, title, note]) => ({ name, title, note, isForOthers: false })),
 ];
 
 // The build doesn't translate the value of a member named `from`.

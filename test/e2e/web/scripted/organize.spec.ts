@@ -137,7 +137,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   };
 
   // The rules are announced from a sample, before anyone votes.
-  await organizer.open("#/request?program=stv");
+  await organizer.open("#/request?program=stv@1.1");
   await press("Add your table");
   await drop(makeExport(10));
   await expect(columns.getByRole("listitem")).toContainText(CANDIDATES);
@@ -159,13 +159,17 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   const download = page.waitForEvent("download");
   await press(/mapping\.json/);
   const mapping = JSON.parse(await readFile(await (await download).path(), "utf8"));
-  const announcement = writeAnnouncement({ program: findProgram("stv") as Program, settings: { seats: "1" }, mapping });
+  const announcement = writeAnnouncement({
+    program: findProgram("stv@1.1") as Program,
+    settings: { seats: "1" },
+    mapping,
+  });
   expect(announcement).toContain("Rows left out, by “Response Type”: “Preview”");
 
   // The confirmed mapping applies to the real export, and stops at a value that it doesn't know.
   const votes = makeExport(60);
   await press("Start over");
-  await organizer.open("#/request?program=stv");
+  await organizer.open("#/request?program=stv@1.1");
   await page.getByRole("textbox", { name: "People to elect" }).fill("1");
   await drop(votes.replace("Preview", "Spam"));
   await expect(page.getByText(/the new value "Spam"/)).toBeVisible();

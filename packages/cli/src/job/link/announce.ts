@@ -78,7 +78,7 @@ async function createLink(
   if (program === undefined)
     throw usage(`${subject} is neither a built-in ready program nor a link. For custom code, see quorate job rules.`);
   if (name === undefined) throw usage('Add a name for it, as in: quorate job announce draw "May raffle"');
-  if (program.name === "stv" && !takesCandidates(program))
+  if (program.name === "stv" && !(takesCandidates(program) && typed.candidates?.trim()))
     throw usage(
       'An announced count needs its candidates, so that no ballot can stop it: stv --set "candidates=Ada;Bo"',
     );

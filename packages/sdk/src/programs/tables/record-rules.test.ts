@@ -114,7 +114,7 @@ function toTable(name: string, text: string, settings = {}): JobTable {
 }
 
 test("only a vote count's rows may be sorted", async () => {
-  const [table, original] = [toTable("stv", "1,2|Ada,Ben|Ben,Ada"), toBytes("1,2|Ben,Ada|Ada,Ben")];
+  const [table, original] = [toTable("stv@1.1", "1,2|Ada,Ben|Ben,Ada"), toBytes("1,2|Ben,Ada|Ada,Ben")];
   const other = { ...table, program: { ...table.program, name: "other" } };
   assert.ok(await rereadOriginal(table, original, undefined));
   assert.equal(await rereadOriginal(other, original, undefined), undefined);
@@ -147,7 +147,7 @@ test("data is read by the headings of its own program", async () => {
   };
   assert.deepEqual((await inspectData({ ...sums, program: other }, undefined))?.ignore, ["currency"]);
 
-  const ballots = toTable("stv", "1,2,3,4|Ada,Ben,Cy,Dev");
+  const ballots = toTable("stv@1.1", "1,2,3,4|Ada,Ben,Cy,Dev");
   const columns = ballots.program.columns.map((column) => (column.seriesUpTo ? { ...column, seriesUpTo: 3 } : column));
   assert.deepEqual((await inspectData({ ...ballots, program: { ...ballots.program, columns } }, undefined))?.ignore, [
     "4",

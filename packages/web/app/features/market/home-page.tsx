@@ -82,9 +82,9 @@ export default function HomePage(): ReactNode {
         <ul className={styles.programs}>
           {programWords
             .filter(({ isForOthers }) => isForOthers)
-            .map(({ id, title, note }) => (
-              <li key={id}>
-                <a href={routes.program(id)}>
+            .map(({ name, title, note }) => (
+              <li key={name}>
+                <a href={routes.program(name)}>
                   <strong>{title}</strong>
                   <span className="soft small">{note}</span>
                 </a>

@@ -27,7 +27,7 @@ export function ChooseProgram({
   const listEntries = (isForOthers: boolean): readonly Entry[] =>
     programWords
       .filter((words) => words.isForOthers === isForOthers)
-      .map(({ id, title, note }) => ({ key: id, title, note, onPress: () => onReady(id) }));
+      .map(({ name, title, note }) => ({ key: name, title, note, onPress: () => onReady(name) }));
   return (
     <div className="stack">
       <Entries title="Others have to believe the result" entries={listEntries(true)} />

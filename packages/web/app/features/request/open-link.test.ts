@@ -27,6 +27,7 @@ it("a released link to an election keeps its version, and a new one keeps its ow
   const open = async (query: string) => (await parseLink(new URLSearchParams(query)))?.draft.example;
   assert.equal(await open("program=stv&settings=seats%3D2"), "stv@1.1");
   assert.equal(await open("program=stv&settings=candidates%3DAda;Bo"), "stv@1.2");
+  assert.equal(await open("program=stv"), "stv@1.2");
 
   for (const example of ["stv@1.1", "stv@1.2"]) {
     const link = createLink({ source: "ready", example, args: "" }, { name: "stv.js", bytes: new Uint8Array() });

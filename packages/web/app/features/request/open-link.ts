@@ -98,8 +98,9 @@ export function createLink(
   program: DraftFile | undefined,
 ): string | undefined {
   if (program === undefined) return undefined;
-  // Its name alone means an earlier version until the candidates are stated.
-  const [name = ""] = draft.example === "stv@1.2" ? [draft.example] : (draft.example ?? "").split("@");
+  // A count's version decides which settings it has.
+  const { example = "" } = draft;
+  const [name = ""] = example.startsWith("stv@") ? [example] : example.split("@");
   if (draft.source === "ready" && draft.published === undefined)
     return String(new URLSearchParams({ program: name, ...(draft.args !== "" && { settings: draft.args }) }));
   if (program.name.endsWith(".wasm")) return undefined;
@@ -130,9 +131,12 @@ export async function parseLink(query: URLSearchParams): Promise<Draft | undefin
     };
   }
   if (name === null) return undefined;
-  const { program, ...form } = await readyForm(name, undefined, query.get("settings") ?? "");
+  const args = query.get("settings") ?? "";
+  // Up to 0.6.0, a link to a count of version 1.1 had only its name.
+  const isEarlierCount = name === "stv" && args !== "" && !/^candidates=/m.test(args);
+  const { program, ...form } = await readyForm(isEarlierCount ? "stv@1.1" : name, undefined, args);
   // A link never brings the number that decides a draw.
-  const settings = (query.get("settings") ?? "")
+  const settings = args
     .split("\n")
     .filter((line) => program.options.some((option) => !option.comesLater && line.startsWith(`${option.name}=`)));
   const story = stories.find((each) => each.program === name);

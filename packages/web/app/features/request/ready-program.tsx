@@ -153,7 +153,7 @@ export default function ReadyProgram({
           {isElection && (
             <p className="soft small">
               Did you announce this election as text, without candidates?{" "}
-              <a href={routes.program("stv")}>Count it with the version that you announced.</a>
+              <a href={routes.program("stv@1.1")}>Count it with the version that you announced.</a>
             </p>
           )}
         </StepCard>

@@ -14,7 +14,7 @@ import { emptyDraft } from "../draft.ts";
 import { openSheet } from "./sheet.ts";
 
 const market = mockJobMarket();
-const program = findProgram("stv") as Program;
+const program = findProgram("stv@1.1") as Program;
 const args = "seats=1";
 
 const VOTES =
@@ -23,7 +23,7 @@ const mapping: TableMapping = { version: 1, columns: { 1: "First", 2: "Second" }
 
 /** Fills in the form, and checks its job against its announcement, without and with the original. */
 async function count(text: string, given?: TableMapping) {
-  const sheet = await openSheet({ name: "votes.csv", bytes: utf8(text) }, { example: "stv" });
+  const sheet = await openSheet({ name: "votes.csv", bytes: utf8(text) }, { example: "stv@1.1" });
   const key = sheet.prepare({}, args, []).shown?.key ?? "";
   const { sent, shown, locate } = sheet.prepare({}, args, [], given && { key, mapping: given, isAccepted: true });
   assert.ok(sent);

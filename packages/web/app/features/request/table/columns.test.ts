@@ -47,7 +47,7 @@ it("the page accounts for lines and columns", async () => {
 
 it("a BLT file reaches stv as it is", async () => {
   const blt = '2 1\n3 1 2 0\n1 2 0\n0\n"Ada"\n"Bela"\n"Chair"\n';
-  assert.equal((await prepare("stv", blt)).text, blt);
+  assert.equal((await prepare("stv@1.1", blt)).text, blt);
 });
 
 it("a custom program gets the whole table as CSV in UTF-8, under a name that a package can have", async () => {
@@ -68,7 +68,7 @@ it("how a table was read is said by an example, and only where it isn't as usual
 });
 
 it("all choices of a ballot count, whatever their columns are called", async () => {
-  const { shown } = await prepare("stv", "Voter,1st choice,2nd choice,Wahl 3\nEmi,Ada,Bela,Chidi\n");
+  const { shown } = await prepare("stv@1.1", "Voter,1st choice,2nd choice,Wahl 3\nEmi,Ada,Bela,Chidi\n");
   assert.deepEqual(shown?.mapping.columns, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
   assert.deepEqual(shown?.view.roles.slice(0, 5), ["1", "2", "3", "4", "ballots"]);
 });
