@@ -22,7 +22,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
     [
       "**/*.{ts,tsx}",
       "../../programs/src/descriptions/*.ts",
-      "../../programs/src/{setting-warnings,summaries}.ts",
+      "../../programs/src/{rounds,setting-warnings,summaries}.ts",
       "../../receipt-check/src/{verdict,words}.ts",
       "../../runtimes/src/{output-warnings,python/wording}.ts",
       "../../sdk/src/links/{organizer-wording,plan-result}.ts",

@@ -1,6 +1,6 @@
 import { chart } from "./descriptions/chart.ts";
 import { compare } from "./descriptions/compare.ts";
-import { draw, weightedDraw } from "./descriptions/draw.ts";
+import { draw, drawWithPurchases, weightedDraw } from "./descriptions/draw.ts";
 import { holderRewards } from "./descriptions/holder-rewards.ts";
 import { priceIndex } from "./descriptions/price-index.ts";
 import { quadraticFunding } from "./descriptions/quadratic-funding.ts";
@@ -11,7 +11,7 @@ import { withTotalLine } from "./descriptions/shared.ts";
 import { statistics } from "./descriptions/statistics.ts";
 import { stv, stvWithBlt, stvWithCandidates } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
-import { totals } from "./descriptions/totals.ts";
+import { totals, totalsWithDurations } from "./descriptions/totals.ts";
 import { files } from "./generated/files.ts";
 import { MAX_LINES } from "./max-lines.ts";
 import type { Program } from "./program.ts";
@@ -22,6 +22,7 @@ const descriptions: readonly ReadyDescription[] = [
   draw,
   weightedDraw,
   { ...weightedDraw, version: "1.2" },
+  drawWithPurchases,
   stv,
   stvWithBlt,
   stvWithCandidates,
@@ -43,6 +44,7 @@ const descriptions: readonly ReadyDescription[] = [
   totals,
   withTotalLine(totals),
   { ...withTotalLine(totals), version: "1.2" },
+  totalsWithDurations,
   compare,
   withTotalLine(compare),
   statistics,

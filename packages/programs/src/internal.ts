@@ -1,5 +1,6 @@
 // For Quorate's own packages. Any release may change these.
 
+export { toMagnitude } from "./amounts.ts";
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./draw-note.ts";
 export { BALLOT_MARKS } from "./election.ts";
 export * from "./index.ts";

@@ -1,7 +1,9 @@
 // The web app's build translates this file, so each sentence is written whole.
+import { toMagnitude } from "./amounts.ts";
 import { programOfHash } from "./catalog.ts";
 import { readDrawSource } from "./draw-note.ts";
 import { getLeafFormula, getRewardTree } from "./reward-trees.ts";
+import { describeRounds, type Round } from "./rounds.ts";
 import { parseSeedSource } from "./seed-source.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
@@ -23,7 +25,7 @@ export type ResultSummary = {
   readonly chart?: { readonly x: string; readonly y: string };
   /** A vote count's votes, with a row for each candidate. A cell is empty once they're out. */
   readonly votes?: ResultSummary["table"];
-  /** Its rounds, each with its field in `votes`. */
+  /** Its rounds, each with its field in `votes`, and what happened in plain words. */
   readonly rounds?: readonly { readonly field: string; readonly event: string; readonly quota: string }[];
 };
 
@@ -95,10 +97,12 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     };
   },
   stv: (result, format) => {
-    const { elected, rounds, kinds } = result;
+    const { elected, kinds } = result;
     const all = list(elected);
     if (kinds !== undefined && all.length === 0) return describeElection(result, format);
 
+    const events = describeRounds(list(result.rounds).map(toRound), format.names);
+    const rounds = list(result.rounds).map((round, n) => ({ ...round, event: events[n] }));
     return {
       ...describeElection(result, format),
       table:
@@ -108,7 +112,7 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
               { name: "Elected" },
             )
           : table(rounds, { round: "Round", event: "Outcome" }),
-      ...tabulateVotes(list(rounds), all.map(text)),
+      ...tabulateVotes(rounds, all.map(text)),
     };
   },
   "quadratic-funding": ({ pool, notGiven, projects }, { number, count }) => {
@@ -237,6 +241,10 @@ function describeElection(result: Fields, format: Format): ResultSummary {
   return note === "" ? { headline: answer } : { headline: [answer, note].join(" "), lead: { answer, note } };
 }
 
+function toRound({ event, votes, tied = [] }: Fields): Round {
+  return { event: text(event), votes: new Map(Object.entries(votes as Fields)), tied: list(tied).map(text) };
+}
+
 /** A row for each candidate, and a column for each round. The elected come first, then those who lasted longest. */
 function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): Pick<ResultSummary, "votes" | "rounds"> {
   const trim = (votes: unknown): string => text(votes).replace(/\.0*$|(\.\d*[1-9])0+$/, "$1");
@@ -263,10 +271,11 @@ function describeTotals({ lines, total, groups }: Fields, { number, count }: For
   if (total === undefined) return { headline: `${count(lines, "line")} in ${count(list(groups).length, "group")}.` };
 
   const note = `${count(lines, "line")} in ${count(list(groups).length, "group")}, with a total of ${number(total)}.`;
-  const [first, second] = list(groups).toSorted((a, b) => Number(b.total) - Number(a.total));
+  const getSize = (group: Fields | undefined): number => toMagnitude(String(group?.total));
+  const [first, second] = list(groups).toSorted((a, b) => getSize(b) - getSize(a));
 
   // Rounding can make two totals look tied, but can't swap them.
-  const hasLargest = Number(first?.total) > Number(second?.total);
+  const hasLargest = getSize(first) > getSize(second);
   if (!hasLargest) return { headline: note };
 
   const answer = `${text(first?.group)} has the most, with ${number(first?.total)}.`;
@@ -290,7 +299,7 @@ function withLeaf(summary: ResultSummary, { args }: SummaryOptions): ResultSumma
 }
 
 function createFormat({ locale = "en-US", formatNumber = String }: SummaryOptions): Format {
-  const number = (value: unknown): string => formatNumber(text(value));
+  const number = (value: unknown): string => (text(value).includes(":") ? text(value) : formatNumber(text(value)));
   return {
     number,
     names(values) {

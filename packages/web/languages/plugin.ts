@@ -7,7 +7,7 @@ import { rewriteTexts } from "./texts.ts";
 /** With forward slashes on Windows too, like the ids of modules. */
 const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
-const PROGRAMS = /\/programs\/src\/(index|internal|catalog|setting-warnings|summaries|descriptions\/.+)\.ts$/;
+const PROGRAMS = /\/programs\/src\/(index|internal|catalog|rounds|setting-warnings|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
 const VERDICT = /\/(receipt-check\/src\/(internal-questions|verdict|words)|sdk\/src\/verify\/wording\/\w+)\.ts$/;
 /** A link's page shows its program, its table's rules and its verdict, so all modules that lead to them. */

@@ -464,7 +464,7 @@ test("repeats a draw with an unpredictable seed for each month that has a list, 
   assert.ok(page.includes(`quorate check FILE --market ${market.deployment.market} --rpc ${market.rpc}`));
   const rows = page.match(/<tr>.*?<\/tr>/gs) ?? [];
   assert.equal(rows.length, 2);
-  assert.match(rows[0] ?? "", new RegExp(`${now}.*Accepted by 3 of 3.*winners.*Fair draw 1.2.*"${now}.json"`, "s"));
+  assert.match(rows[0] ?? "", new RegExp(`${now}.*Accepted by 3 of 3.*winners.*Fair draw 1.3.*"${now}.json"`, "s"));
   assert.match(rows[1] ?? "", new RegExp(`${before.slice(0, 7)}.*Missing`));
 
   const [badge, shown] = [join(folder, "badge.svg"), join(folder, "shown")];

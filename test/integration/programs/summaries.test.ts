@@ -13,10 +13,10 @@ async function summarize(...given: Parameters<typeof runProgram>): Promise<Resul
 /** The headline, and the table's first row, of each program's example. */
 const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = {
   draw: ["Daria and Chidi won, out of 5 names. Stated source of the seed: an example", "1|Daria"],
-  stv: ["Ada and Bela are elected, from 10 ballots.", "1|Ada elected"],
+  stv: ["Ada and Bela are elected, from 10 ballots.", "1|Ada has enough votes and is elected."],
   "stv@1.2": [
     "Ada and Bela are elected, from 8 ballots. 7 valid, 0 blank and 1 invalid. With other text: 1.",
-    "1|Ada elected",
+    "1|Ada has enough votes and is elected.",
   ],
   "quadratic-funding": ["A pool of 1000.00 for 2 projects.", "Playground|3|20|575.11"],
   "retro-funding": ["A total of 10000.00 for 3 projects.", "Library|3|700|6666.67"],
@@ -56,6 +56,36 @@ test("lists each candidate's votes in each round, by either method", async () =>
     ]);
     assert.equal(summary?.rounds?.[0]?.quota, method === "meek" ? "47.500000001" : "48");
   }
+});
+
+test("says who leaves a count and why", async () => {
+  const getEvents = async (program: string, lines: string, ...settings: readonly string[]) =>
+    (await summarize(program, `ballots,1,2\n${lines}\n`, ...settings))?.rounds?.map(({ event }) => event);
+  const byOrder = "Bo and Cy tie for the fewest votes. Cy comes first in the order for ties, and is out.";
+
+  for (const [program, ...settings] of [["stv@1.1"], ["stv", "candidates=Ada; Bo; Cy"]] as const) {
+    const tie = [program, "3,Ada,\n2,Bo,\n2,Cy,Bo", "seats=1", "ties=Cy; Bo", ...settings] as const;
+    assert.deepEqual(await getEvents(...tie), [byOrder, "Bo has enough votes and is elected."]);
+    assert.deepEqual(await getEvents(...tie, "method=scottish"), [
+      "The first choices are counted.",
+      `${byOrder} Bo has enough votes and is elected.`,
+    ]);
+  }
+
+  const lines = '9,"Lind, Ada",\n3,Bo,\n2,Cy,\n1,Dev,Cy';
+  assert.deepEqual(await getEvents("stv", lines, "candidates=Lind, Ada; Bo; Cy; Dev", "seats=2", "method=scottish"), [
+    "The first choices are counted. “Lind, Ada” has enough votes and is elected.",
+    "The votes that Lind, Ada doesn't need go to the next choices.",
+    "Dev has the fewest votes and is out.",
+    "Bo and Cy tie for the fewest votes. Cy had fewer in an earlier round, and is out. Bo gets the last seat, since nobody else is left.",
+  ]);
+});
+
+test("finds the longest duration, and doesn't format it as a number", () => {
+  const groups = ["9:50", "10:05", "-11:00"].map((total, n) => ({ group: `Team ${n}`, lines: 1, total }));
+  const result = utf8(JSON.stringify({ lines: 3, total: "8:55", groups }));
+  const summary = summarizeResult(findProgram("totals")?.sha256 ?? "", result, { formatNumber: (text) => `${+text}` });
+  assert.equal(summary?.headline, "Team 1 has the most, with 10:05. 3 lines in 3 groups, with a total of 8:55.");
 });
 
 test("says that nobody is elected, and that ballots have weights", async () => {

@@ -1,4 +1,5 @@
-// Version 1.2 streams its table. It has to accept, refuse and compute exactly what 1.1 does.
+// From version 1.2 on, these programs stream their table. They accept, refuse and compute what 1.1 does, apart from what
+// a later version adds.
 import assert from "node:assert/strict";
 import * as crypto from "node:crypto";
 import { test } from "node:test";
@@ -134,14 +135,15 @@ const CASES = {
 } as const;
 
 for (const [name, [table, settings]] of Object.entries(CASES)) {
-  test(`${name} 1.2 gives the result of 1.1, and refuses the same tables`, async () => {
-    const [before, now, chunked] = await Promise.all([compile(`${name}@1.1`), compile(name), compile(name, 12)]);
+  test(`${name} gives the result of 1.1 and 1.2, and refuses the same tables`, async () => {
+    const [before, released] = await Promise.all([compile(`${name}@1.1`), compile(`${name}@1.2`)]);
+    const [now, chunked] = await Promise.all([compile(name), compile(name, 12)]);
     let results = 0;
 
     const property = fc.property(table, settings as fc.Arbitrary<readonly string[]>, (text, args) => {
       const expected = before(text, args);
       if (expected !== undefined) results += 1;
-      assert.deepEqual([now(text, args), chunked(text, args)], [expected, expected]);
+      assert.deepEqual([released(text, args), now(text, args), chunked(text, args)], [expected, expected, expected]);
     });
     fc.assert(property, name === "reward-root" ? { numRuns: 600 } : RUNS);
     assert.ok(results > 50, `only ${results} tables had a result`);
@@ -187,4 +189,43 @@ test("totals has no grand total of different currencies or tokens", async () => 
   assert.equal(await getTotal("group", "CAD", "Sales"), "4");
   assert.equal(await getTotal("group", "HR", "IT"), "4");
   assert.match(await run("totals", "group,amount\nEUR,1\nUSD,2\n"), /different currencies or tokens/);
+});
+
+test("totals adds durations, and refuses what could be read in two ways", async () => {
+  const toTable = (amounts: readonly string[]): string =>
+    `group,amount\n${amounts.map((one) => `Ada,${one}\n`).join("")}`;
+  for (const [total, ...amounts] of [
+    ["4:15", "1:30", "", "0", "2:45"],
+    ["37:30:15", "1:30:15", "36:00:00"],
+    ["4:15", "01:30:00", "02:45:00"],
+    ["-0:45", "0:30", "-1:00", "−0:15"],
+  ])
+    assert.equal((await getResult("totals", toTable(amounts))).total, total);
+
+  assert.match(await run("totals", toTable(["8", "7:30"])), /line 3: "7:30" isn't an amount/);
+  assert.match(await run("totals", toTable(["7:30", "8"])), /line 3 has "8", and line 2 has "7:30": .* mix durations/);
+  assert.match(await run("totals", toTable(["3:45", "1:02:10"])), /only one of them has seconds/);
+  assert.match(await run("totals", toTable(["7:75"])), /"7:75" isn't a duration/);
+  assert.match(await run("totals", `${toTable(["1:30", "2:45"])}Total,4:15\n`), /looks like a total/);
+  assert.equal((await getResult("totals", "group,amount,at\nAda,2.5,7:30\n")).total, "2.5");
+});
+
+test("a draw takes whole tickets with decimals, unless those could group thousands", async () => {
+  assert.equal((await getResult("draw", 'name,tickets\nAda,3.0\nBo,"1,00"\n', ...SEED)).tickets, 4);
+  for (const tickets of ["3.000", "3.5"])
+    assert.match(await run("draw", `name,tickets\nAda,${tickets}\n`, ...SEED), /isn't a whole number/);
+});
+
+test("a draw adds up one buyer's lines only if it's told to", async () => {
+  const getTickets = async (table: string) => {
+    type Draw = { readonly tickets: number; readonly winners: readonly { name: string; tickets: number }[] };
+    const { tickets, winners } = await getResult<Draw>("draw", table, ...SEED, "twice=add", "seats=3");
+    return { all: tickets, ...Object.fromEntries(winners.map((winner) => [winner.name, winner.tickets])) };
+  };
+  const purchases = "name,tickets\nAda,10\nBo,1\nCy,4\nADA,2\n";
+
+  assert.match(await run("draw", purchases, ...SEED), /line 5: "ADA" is there twice.*twice=add/);
+  assert.deepEqual(await getTickets(purchases), { all: 17, Ada: 12, Bo: 1, Cy: 4 });
+  assert.deepEqual(await getTickets("name\nAda\nBo\nAda\nCy\n"), { all: 4, Ada: 2, Bo: 1, Cy: 1 });
+  assert.match(await run("draw", "name\nWeiß\nWeiss\n", ...SEED, "twice=add"), /may be the same as/);
 });

@@ -111,11 +111,12 @@ for (const name of [undefined, "May raffle"]) {
       });
     const newest = await load("draw", list);
     assert.equal(await findLockedPackage(client, newest, { name }), undefined);
-    const first = await draw(await load("draw@1.1", list));
+    const earlier = name ? "draw@1.2" : "draw@1.1";
+    const first = await draw(await load(earlier, list));
 
     await assert.rejects(draw(newest), { code: "DRAW_FIXED" });
     const locked = (await findLockedPackage(client, newest, { name })) ?? assert.fail();
-    assert.equal(programHashOf(locked), findProgram("draw@1.1")?.sha256);
+    assert.equal(programHashOf(locked), findProgram(earlier)?.sha256);
     assert.deepEqual(await draw(locked), first);
   });
 }

@@ -49,6 +49,14 @@ it("1.250 is ambiguous in every file format, and each answer gives the matching 
   }
 });
 
+it("a timesheet's durations are added up, unless their column has plain numbers too", async () => {
+  const sheet = "Name,Time\nAda,1:30\nAda,2:45\nBo,-0:20\n";
+  const flags = ["--column", "group=Name", "--column", "amount=Time"];
+  assert.equal(getResult(await preview("totals", sheet, [], flags)).total, "3:55");
+  const mixed = await preview("totals", `${sheet}Bo,8\n`, [], flags);
+  assert.match("refusal" in mixed ? mixed.refusal : "", /column "Time" has a duration in line 2.* line 5/);
+});
+
 it("second choices count under the headings Choice 1 and Choice 2", async () => {
   const file = `Choice 1,Choice 2\n${"Ada,Bela\n".repeat(4)}${"Bela,Chidi\n".repeat(3)}${"Chidi,Bela\n".repeat(2)}`;
   for (const flags of [[], ["--column", "1=Choice 1"]])

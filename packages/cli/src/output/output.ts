@@ -128,7 +128,7 @@ export function formatTable(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(oneLine));
   const columns = (cells[0] ?? []).map((_, index) => ({
     width: cells.reduce((width, row) => Math.max(width, Math.min(row[index]?.length ?? 0, MAX_COLUMN_WIDTH)), 0),
-    isNumeric: cells.length > 1 && cells.slice(1).every((row) => /^(-?\d[\d.]*( \S+)?)?$/.test(row[index] ?? "")),
+    isNumeric: cells.length > 1 && cells.slice(1).every((row) => /^(-?\d[\d.:]*( \S+)?)?$/.test(row[index] ?? "")),
   }));
   return cells.map((row) =>
     columns

@@ -24,7 +24,7 @@ const set = ["seats=2", `seed=${"0".repeat(64)}`, "from=block 7 = the last one"]
 test("packages a ready program by name, with settings as arguments and a table of any name", async () => {
   mkdirSync("draw", { recursive: true });
   writeFileSync("my liste.csv", "name\nAda\n");
-  for (const [name, version] of Object.entries({ draw: "1.2", "draw@1.0": "1.0" })) {
+  for (const [name, version] of Object.entries({ draw: "1.3", "draw@1.0": "1.0" })) {
     const { manifest, files } = await loadPackage(name, { ...limits, data: ["my liste.csv"], set }, folder);
     const mark = version === "1.0" ? "" : "typed by the organizer, not checked: ";
     const args = [...set.slice(0, 2), `from=${mark}block 7 = the last one`];

@@ -41,3 +41,19 @@ export const weightedDraw: ReadyDescription = {
     },
   ],
 };
+
+export const drawWithPurchases: ReadyDescription = {
+  ...weightedDraw,
+  version: "1.3",
+  columns: weightedDraw.columns.map((column) =>
+    column.name === "name" ? { ...column, about: "Who or what takes part." } : column,
+  ),
+  options: [
+    ...weightedDraw.options,
+    {
+      name: "twice",
+      about: "What happens to a name with several lines: refuse, or add if their tickets are added up.",
+      otherwise: "refuse",
+    },
+  ],
+};

@@ -1,5 +1,5 @@
 import type { ReadyDescription } from "../ready-description.ts";
-import { decimalOption } from "./shared.ts";
+import { decimalOption, withTotalLine } from "./shared.ts";
 
 export const totals: ReadyDescription = {
   name: "totals",
@@ -17,4 +17,12 @@ export const totals: ReadyDescription = {
     text: "group,amount\nAda,7.5\nBela,8\nAda,6.25\nBela,-1\n",
     options: {},
   },
+};
+
+export const totalsWithDurations: ReadyDescription = {
+  ...withTotalLine(totals),
+  version: "1.3",
+  columns: totals.columns.map((column) =>
+    column.name === "amount" ? { ...column, about: "What is added up: numbers, or durations such as 7:30." } : column,
+  ),
 };

@@ -8,6 +8,7 @@ export const files: Readonly<Record<string, { sha256: string; load: () => Promis
   "draw@1.0": { sha256: "fee24964bc16a5f6592b066857fc3bd4ba5c9b8030c051cf27d6d5f7632b2940", load: () => import("./draw-1.0.ts") },
   "draw@1.1": { sha256: "4333e7634c857833e5658802476fdc9d4122c8b8273177713df6f49cb212b948", load: () => import("./draw-1.1.ts") },
   "draw@1.2": { sha256: "ca961714afbeafffe01f85da0c90d5eac162b840da747e8fd5a51f59c1cac730", load: () => import("./draw-1.2.ts") },
+  "draw@1.3": { sha256: "74f9480f56bfee52b8f0947213b25bed224dc7aed36855b715fa58bb29298f76", load: () => import("./draw-1.3.ts") },
   "holder-rewards@1.0": { sha256: "615f46b28a6e0dec37296eb54b4e6e835c35e8c35e22dfff0401ad812382dba2", load: () => import("./holder-rewards-1.0.ts") },
   "price-index@1.0": { sha256: "0035c8f0c32f13b9c9512a7e5d4c6072644ad5dee6039da435d3d8cfc4cf5fbb", load: () => import("./price-index-1.0.ts") },
   "price-index@1.1": { sha256: "4c295d7079b3d0373360372883cbc35745e139f1e39d34ce6445648511a3e976", load: () => import("./price-index-1.1.ts") },
@@ -31,4 +32,5 @@ export const files: Readonly<Record<string, { sha256: string; load: () => Promis
   "totals@1.0": { sha256: "1ce9dcb373bc490f9dedc1db7275627ad3719215e2d01e88108476e7b81b37b1", load: () => import("./totals-1.0.ts") },
   "totals@1.1": { sha256: "1a7af25f257e167a3c4622ef663434c35e6cd3a9bccf58be617c82452ce39d7d", load: () => import("./totals-1.1.ts") },
   "totals@1.2": { sha256: "d1e3b437a4dac1752459da76bf349a3aba7e555879fa97a4cd7f2d52fd3aced5", load: () => import("./totals-1.2.ts") },
+  "totals@1.3": { sha256: "33a56c029a39201637e9415cc4f7ba60cd9e009dd867da6ae825f746f8f59453", load: () => import("./totals-1.3.ts") },
 };

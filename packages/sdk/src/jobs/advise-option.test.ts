@@ -20,6 +20,7 @@ test("names the option that gives a program what it lacks", () => {
       '    os.environ["RATE"]\n    ~~~~^^^\n  File "<frozen os>", line 7, in __getitem__\nKeyError: \'RATE\'',
       /env: {"RATE"/,
     ],
+    ["Tell them apart, remove one, or say twice=add to add up their tickets.\n", /settings: {"twice":"add"}/],
     ["UnicodeDecodeError: 'utf-8' codec can't decode byte 0xe9", /"encoding":"windows-1252"/],
   ] as const)
     assert.match(advise(diagnostics), option);

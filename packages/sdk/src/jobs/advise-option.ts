@@ -9,6 +9,7 @@ const NO_VARIABLE =
   /\benviron\[.*\n(?:[ ~^]*\n)?(?:.*<frozen os>.*\n)?KeyError: '(\w+)'|key not found: "([A-Z][A-Z\d_]*)"/;
 const NOT_UTF8 = /UnicodeDecodeError: 'utf-8'|[Ii]nvalid byte sequence in UTF-8/;
 const NO_TABLE = /\bno such table: /;
+const REPEATED_NAME = /\bsay twice=add to add up their tickets\.\s*$/;
 const WORKBOOK = /\.(xlsx|ods)$/i;
 
 /** A sentence with the option that gives a failed program what its error says it lacks. */
@@ -22,6 +23,8 @@ export function adviseOption(pkg: Package, diagnostics: string, spell: SpellOpti
   if (variable !== undefined)
     return `It doesn't get your shell's variables. Unless it's a secret, add ${spell("env", `${variable}=VALUE`)}.`;
 
+  if (REPEATED_NAME.test(diagnostics))
+    return `If each row is a purchase, add up each buyer's rows with ${spell("settings", "twice=add")}.`;
   if (NO_ARGUMENTS.test(diagnostics)) return `Pass each of its arguments with ${spell("args")}.`;
   if (NOT_UTF8.test(diagnostics))
     return `A file isn't UTF-8 text. Save it as UTF-8, or name its encoding, such as ${spell("encoding", "windows-1252")}.`;

@@ -1,12 +1,14 @@
 import { type Package, programHashOf, utf8 } from "@quorate/core/internal";
-import { findProgram, programOfHash } from "@quorate/programs";
+import { findProgram, type Program, programOfHash } from "@quorate/programs";
 import { concatBytes } from "viem";
 
-/** The other version that a saved run or a locked draw may have for a ready program's bare name. */
-const PREVIOUS_VERSIONS: Readonly<Record<string, string>> = {
-  "draw@1.2": "draw@1.1",
-  "reward-root@1.2": "reward-root@1.1",
-  "totals@1.2": "totals@1.1",
+/** The other versions that a saved run or a locked draw may have for a ready program's bare name, newest first. */
+const PREVIOUS_VERSIONS: Readonly<Record<string, readonly string[]>> = {
+  "draw@1.2": ["1.1"],
+  "draw@1.3": ["1.2", "1.1"],
+  "reward-root@1.2": ["1.1"],
+  "totals@1.2": ["1.1"],
+  "totals@1.3": ["1.2", "1.1"],
 };
 
 /** How a copy for `totals` starts if its groups are currencies, and how it starts for version 1.1. */
@@ -14,19 +16,25 @@ const CURRENCY_HEADING = utf8("currency,amount\n");
 const GROUP_HEADING = utf8("group,amount\n");
 
 /**
- * Returns the same package with its ready program's previous version, so that what began with that one is finished
- * instead of paid for again. Undefined if there's none.
+ * Returns the same package with each of its ready program's previous versions, so that what began with one of them is
+ * finished instead of paid for again.
  */
-export async function toPreviousVersion(pkg: Package): Promise<Package | undefined> {
+export async function listPreviousVersions(pkg: Package): Promise<readonly Package[]> {
   const { manifest, files } = pkg;
   const isScript = manifest.engine.name === "quickjs" && files.has(manifest.program);
   const current = isScript ? programOfHash(programHashOf(pkg)) : undefined;
-  const previous = current && findProgram(PREVIOUS_VERSIONS[`${current.name}@${current.version}`] ?? "");
-  if (previous === undefined) return undefined;
+  if (current === undefined) return [];
 
-  const earlier = new Map(files).set(manifest.program, utf8(await previous.source()));
+  const versions = PREVIOUS_VERSIONS[`${current.name}@${current.version}`] ?? [];
+  const previous = versions.flatMap((version) => findProgram(`${current.name}@${version}`) ?? []);
+  return await Promise.all(previous.map((program) => withProgram(pkg, program)));
+}
+
+async function withProgram({ manifest, files }: Package, program: Program): Promise<Package> {
+  const earlier = new Map(files).set(manifest.program, utf8(await program.source()));
+  const readsOnlyGroups = program.name === "totals" && program.version === "1.1";
   for (const [name, bytes] of files) {
-    const isByCurrency = previous.name === "totals" && CURRENCY_HEADING.every((byte, at) => bytes[at] === byte);
+    const isByCurrency = readsOnlyGroups && CURRENCY_HEADING.every((byte, at) => bytes[at] === byte);
     if (isByCurrency) earlier.set(name, concatBytes([GROUP_HEADING, bytes.subarray(CURRENCY_HEADING.length)]));
   }
   return { manifest, files: earlier };

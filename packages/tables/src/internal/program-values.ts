@@ -8,9 +8,10 @@ import { writeTable } from "../write-table.ts";
 import { expandAccountingZeros } from "./cells/accounting-zeros.ts";
 import { expandExponents } from "./cells/exponents.ts";
 import { interpretCell } from "./cells/interpret-cell.ts";
-import type { DecimalMark } from "./cells/numbers.ts";
+import { type DecimalMark, numberIn } from "./cells/numbers.ts";
 import { createEvidence, type Notation } from "./columns/evidence.ts";
 import { requireComparable, type UsedColumn } from "./columns/require-comparable.ts";
+import { TableProblem } from "./formats/split-csv.ts";
 import { type Numbers, readsAs, writeFor } from "./program-numbers.ts";
 
 /** The cells of the used columns, column by column: an array for each row would take far more memory. */
@@ -31,6 +32,7 @@ const MARKS = new Map<string, DecimalMark>([
 /** Rows to sample for dates. */
 const SAMPLE = 200;
 const ROWS_PER_PIECE = 4_096;
+const DURATION = /^[-−+]?\d+(?::\d\d){1,2}$/;
 
 /**
  * Reads the values that a program gets.
@@ -70,12 +72,24 @@ export function readValues(
     dates: given.dates ?? (stale.includes("dates") ? undefined : saved.dates),
   });
   if (notation.doubts.length === 0) requireComparable(cells, used);
+  for (const [n, { column, isNumber }] of used.entries()) if (isNumber) requireOneKind(cells, column, raw[n] ?? []);
 
   const columns = places.map((place, n) => {
     const index = read.indexOf(place);
     return index < 0 ? (raw[n] as string[]) : cells.rows.map((row) => interpretCell(row, index, notation, place));
   });
   return { raw, columns, notation, numbers, ...checked, stale };
+}
+
+/** Beside `7:30`, a plain 8 could be hours or minutes. A program would say so too, but doesn't know the heading. */
+function requireOneKind({ rows }: Cells, column: string, texts: readonly string[]): void {
+  const duration = rows[texts.findIndex((text) => DURATION.test(text))];
+  const number = duration && rows[texts.findIndex((text) => /[1-9]/.test(text) && numberIn(text) !== undefined)];
+  if (duration === undefined || number === undefined) return;
+
+  throw new TableProblem(
+    `the column "${column}" has a duration in line ${duration.line}, and a plain number in line ${number.line}; write all of them alike`,
+  );
 }
 
 /** Looks at some columns, whatever the others have. */

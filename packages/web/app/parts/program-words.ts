@@ -39,7 +39,7 @@ const sourceTitle = "Source of the number";
 
 /** What settings are called where the program's own name for them isn't plain, by program. */
 const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  draw: { seats: "Winners", seed: "Random number", from: sourceTitle },
+  draw: { seats: "Winners", seed: "Random number", from: sourceTitle, twice: "Names in several rows" },
   stv: {
     candidates: "Candidates",
     seats: "People to elect",
@@ -71,6 +71,7 @@ const sharedTitles: ReadonlyMap<string, string> = new Map([
 
 /** The values of settings that have only a few. The first is the default. */
 const CHOICES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "draw/twice": { refuse: "Stop with an error", add: "Add up their tickets" },
   "stv/method": { meek: "Meek's method", scottish: "Scottish council rules" },
   "stv/equal-ranks": { end: "End the ballot there", skip: "Go on to the next choice" },
   "stv/other-text": { skip: "Go on to the next choice", end: "End the ballot there" },

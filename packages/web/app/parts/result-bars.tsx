@@ -1,3 +1,4 @@
+import { toMagnitude } from "@quorate/programs/internal";
 import { type ReactNode, useCallback, useMemo, useState } from "react";
 import { Chart, type Plot, Select } from "../ui/index.ts";
 import { type DisplayTable, getCell } from "./result.ts";
@@ -31,7 +32,7 @@ export default function Bars({
       x: { type: "band" as const, label: null, domain: bars.map(({ name }) => name) },
       y: { label: title, grid: true },
       marks: [
-        plot.barY(bars, { x: "name", y: ({ value }) => Number(value), fill: "var(--chart-1)", rx: 3 }),
+        plot.barY(bars, { x: "name", y: ({ value }) => toMagnitude(value), fill: "var(--chart-1)", rx: 3 }),
         plot.ruleY([0], { stroke: "var(--line-strong)" }),
       ],
     }),

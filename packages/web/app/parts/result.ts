@@ -157,8 +157,6 @@ export type Summary = ResultSummary & { readonly election?: ElectionResult; read
 /** What a count's chart needs besides its votes. */
 export type ElectionResult = {
   readonly elected: readonly string[];
-  /** For each round, the candidates between whom the order for ties decided. */
-  readonly tied: readonly (readonly string[])[];
 };
 
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
@@ -169,11 +167,8 @@ export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Ar
   if (summary === undefined || (name !== "draw" && name !== "stv")) return summary;
 
   // A result that has a summary has these fields.
-  const { elected, rounds, winners, names } = JSON.parse(new TextDecoder().decode(bytes));
-  if (name === "stv") {
-    const tied = rounds.map((round: { tied?: unknown }) => (Array.isArray(round.tied) ? round.tied.map(String) : []));
-    return { ...summary, ...(summary.votes && { table: summary.votes }), election: { elected, tied } };
-  }
+  const { elected, winners, names } = JSON.parse(new TextDecoder().decode(bytes));
+  if (name === "stv") return { ...summary, ...(summary.votes && { table: summary.votes }), election: { elected } };
 
   const won = winners.map((winner: { name: unknown }) => String(winner.name));
   return { ...summary, draw: { winners: won, listLength: Number(names) } };

@@ -2,7 +2,6 @@ import { visibleText } from "@quorate/core/internal";
 import { Check, ChevronLeft, ChevronRight } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { formatDecimal } from "../lib/format.ts";
-import { locale } from "../lib/locale.ts";
 import { Button } from "../ui/index.ts";
 import { type DisplayTable, type ElectionResult, getCell, MAX_ROWS } from "./result.ts";
 import { roundVotes } from "./round-votes.ts";
@@ -13,7 +12,6 @@ export default function VoteChart({
   rows,
   rounds,
   elected,
-  tied,
 }: ElectionResult & {
   readonly rows: DisplayTable["rows"];
   readonly rounds: NonNullable<DisplayTable["rounds"]>;
@@ -24,7 +22,6 @@ export default function VoteChart({
   const setNumber = (next: number): void => setStepsBack(rounds.length - next);
 
   const { field = "", event = "", quota = "0" } = rounds[number - 1] ?? {};
-  const tiedNames = new Intl.ListFormat(locale).format(tied[number - 1] ?? []);
   const shown = rows.slice(0, MAX_ROWS);
   const rounded = roundVotes(
     shown.map((row) => getCell(row, field)),
@@ -44,9 +41,7 @@ export default function VoteChart({
           <strong>
             Round {number} of {rounds.length}
           </strong>
-          <span className="soft small" lang="en">
-            {visibleText(event)}
-          </span>
+          <span className="soft small">{visibleText(event)}</span>
         </p>
         <Button isSmall aria-label="Previous round" isDisabled={number <= 1} onPress={() => setNumber(number - 1)}>
           <ChevronLeft size={16} aria-hidden />
@@ -81,7 +76,6 @@ export default function VoteChart({
           );
         })}
       </ul>
-      {tiedNames !== "" && <p className="small">The order for ties decided between {visibleText(tiedNames)}.</p>}
       <figcaption className="soft small">
         <span>The line is the quota for a seat: {formatDecimal(rounded.quota)} votes.</span>{" "}
         {!rounded.isExact && <span>Votes are rounded. The table has the exact figures.</span>}

@@ -95,7 +95,7 @@ test("a count opens on its winners and a chart with rounded votes, and its table
 
   await page.getByRole("button", { name: "Previous round" }).click();
   await expect(chart.getByRole("img", { name: "Elected" })).toHaveCount(1);
-  await expect(chart).toContainText("The order for ties decided between Daria and Emil.");
+  await expect(chart).toContainText("Daria and Emil tie for the fewest votes.");
   await look(page, "result-count");
   await page.getByRole("tab", { name: "Table" }).click();
   await expect(page.getByRole("row", { name: "Ada Lovelace" })).toContainText(/166\.6666\d+/);

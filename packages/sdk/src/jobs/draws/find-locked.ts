@@ -5,14 +5,14 @@ import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { getBeacons } from "../../chain/draws/beacons.ts";
 import { getDrawDigest, readCommitment } from "../../chain/draws/registry.ts";
 import { requireAccount } from "../../chain/sending/send-call.ts";
-import { toPreviousVersion } from "../../programs/previous-version.ts";
+import { listPreviousVersions } from "../../programs/previous-version.ts";
 import { getSeedSettings } from "../../programs/seed-placeholders.ts";
 import { toFixedDraw } from "../../programs/to-fixed-draw.ts";
 import { type DrawSeedParameters, getDrawId } from "./draw-seed.ts";
 import { findNotedProgram } from "./fix-draw.ts";
 
 /**
- * Finds a draw that the account locked with the program's previous version. Only that version can finish it.
+ * Finds a draw that the account locked with a previous version of the program. Only that version can finish it.
  *
  * @param pkg The draw's dry run.
  * @returns The same dry run with that version, if there is such a draw.
@@ -22,8 +22,9 @@ export async function findLockedPackage(
   pkg: Package,
   { name, label }: Pick<DrawSeedParameters, "name" | "label">,
 ): Promise<Package | undefined> {
-  const previous = await toPreviousVersion(pkg);
-  return previous && (await isLockedAs(client, previous, { name, label })) ? previous : undefined;
+  for (const previous of await listPreviousVersions(pkg))
+    if (await isLockedAs(client, previous, { name, label })) return previous;
+  return undefined;
 }
 
 /**

@@ -182,7 +182,8 @@ test("a batch keeps the previous version of its ready program", async () => {
   const previous = await load("totals@1.1");
   const { fingerprint } = await saveBatch(previous);
 
-  assert.deepEqual(await find(await load("totals@1.2")), [fingerprint, previous.package]);
+  for (const name of ["totals@1.2", "totals"])
+    assert.deepEqual(await find(await load(name)), [fingerprint, previous.package]);
 });
 
 test("a batch that moved to a newer Python is found by a call that asks for it", async () => {

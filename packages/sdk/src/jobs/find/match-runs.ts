@@ -1,6 +1,6 @@
 // The one lookup of saved runs. Jobs, batches and the command line's output folders only differ in where theirs are.
 import type { Package } from "@quorate/core";
-import { toPreviousVersion } from "../../programs/previous-version.ts";
+import { listPreviousVersions } from "../../programs/previous-version.ts";
 import type { RunState } from "../engine/state.ts";
 
 /** What a call's run may have been saved under. */
@@ -23,7 +23,7 @@ export type Match<Run> = {
   readonly pkg?: Package | undefined;
   /** Whether the call's program or data was read differently then. */
   readonly isChanged: boolean;
-  /** Whether it has the previous version of the call's ready program. */
+  /** Whether it has a previous version of the call's ready program. */
   readonly isPreviousVersion?: boolean;
 };
 
@@ -40,10 +40,10 @@ export async function* matchRuns<Run extends Pick<RunState, "key">>(
 }
 
 async function matchPackage<Run>(loaded: Package, saved: SavedRuns<Run>): Promise<Match<Run>[]> {
-  const previous = await toPreviousVersion(loaded);
+  const previous = await listPreviousVersions(loaded);
 
   const matches: Match<Run>[] = [];
-  for (const pkg of previous === undefined ? [loaded] : [loaded, { ...loaded, ...previous }]) {
+  for (const pkg of [loaded, ...previous.map((earlier) => ({ ...loaded, ...earlier }))]) {
     const runs = await saved.findByPackage(pkg);
     matches.push(...runs.map((run) => ({ run, pkg, isChanged: false, isPreviousVersion: pkg !== loaded })));
   }

@@ -6,7 +6,7 @@ import { createLink, parseLink } from "./open-link.ts";
 it("a link to a ready program carries its settings, but never the number of a draw", async () => {
   const draft = { source: "ready", example: "draw@1.0", args: "seed=00\nseats=3\nfrom=me\nother=1" } as const;
   const form = await parseLink(new URLSearchParams(createLink(draft, { name: "draw.js", bytes: new Uint8Array() })));
-  assert.deepEqual([form?.draft.example, form?.draft.args], ["draw@1.2", "seats=3"]);
+  assert.deepEqual([form?.draft.example, form?.draft.args], ["draw@1.3", "seats=3"]);
 });
 
 it("opens a linked program in the editor, and rejects a link without a program", async () => {

@@ -63,6 +63,9 @@ export default function Tried({
             <p>
               <strong>{title}.</strong> {text}
             </p>
+            {logs.endsWith("twice=add to add up their tickets.") && (
+              <p>If each row is a purchase, set “Names in several rows” to “Add up their tickets”.</p>
+            )}
           </Note>
         )}
         {logs !== "" || isEditing ? <Logs text={logs} /> : undefined}
