@@ -1,7 +1,8 @@
 import { isHeadingWord } from "./internal/cells/cell-shapes.ts";
 import { countFilledCells, TableProblem } from "./internal/formats/split-csv.ts";
-import { openText } from "./internal/formats/text.ts";
+import { findEncodingDoubt, openText } from "./internal/formats/text.ts";
 import { openSource } from "./open-table.ts";
+import type { ReadOptions } from "./types.ts";
 
 type Names = readonly string[];
 
@@ -11,11 +12,20 @@ const LENIENT = { columns: [], isLenient: true };
  * Lists the ways to read a file as nothing but names: one on each line, as they'd be pasted, or as a table's only
  * column. A first line that nobody is called, such as `Name`, may be a heading or not. No other line is left out.
  *
+ * @param stated Its encoding, if it doesn't show that itself.
  * @returns The names in their order, with single spaces and in NFC.
  */
-export async function readNameLists(bytes: Uint8Array): Promise<readonly Names[]> {
+export async function readNameLists(bytes: Uint8Array, stated?: string): Promise<readonly Names[]> {
+  const isInDoubt = (await findEncodingDoubt(bytes)) !== undefined;
+  if (isInDoubt && stated === undefined) return [];
+
+  const encoding = isInDoubt ? stated : undefined;
   // No text has that delimiter, so a name may have any other outside quotes.
-  const readings = [readLines(bytes), readColumn(bytes, "\0"), readColumn(bytes, undefined)];
+  const readings = [
+    readLines(bytes, encoding),
+    readColumn(bytes, { encoding, delimiter: "\0" }),
+    readColumn(bytes, { encoding }),
+  ];
   const lists = await Promise.all(readings.map((reading) => reading.catch(skipUnreadable)));
 
   return lists
@@ -36,13 +46,14 @@ function namesSeveralColumns(line: string): boolean {
   return countFilledCells(cells) > 1 && cells.some((cell) => isHeadingWord(cell.trim()));
 }
 
-async function readLines(bytes: Uint8Array): Promise<Names> {
-  const source = await openText(() => [bytes]);
+async function readLines(bytes: Uint8Array, encoding: string | undefined): Promise<Names> {
+  const source = await openText(() => [bytes], encoding);
+  if (source.doubts.length > 0) return [];
   return (await Array.fromAsync(source.pieces())).join("").split(/[\r\n]/);
 }
 
-async function readColumn(bytes: Uint8Array, delimiter: string | undefined): Promise<Names> {
-  const source = await openSource(() => [bytes], { delimiter, expected: LENIENT });
+async function readColumn(bytes: Uint8Array, format: ReadOptions): Promise<Names> {
+  const source = await openSource(() => [bytes], { ...format, expected: LENIENT });
   const rows = (await Array.fromAsync(source.rows())).flat();
 
   const hasOtherSheets = source.doubts.some(({ option }) => option === "sheet");

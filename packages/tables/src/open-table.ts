@@ -3,6 +3,7 @@ import { openCsv } from "./internal/formats/csv-source.ts";
 import { openSheet } from "./internal/formats/sheet-source.ts";
 import type { Bytes, Source } from "./internal/formats/source.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
+import { readStart } from "./internal/formats/text.ts";
 import { createBallotBody, findBallotLayout } from "./internal/rows/ballot-rows.ts";
 import { createBody } from "./internal/rows/body.ts";
 import { findLayout } from "./internal/rows/heading.ts";
@@ -60,8 +61,8 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
   const isByVoters = options.expected?.isByVoters === true;
   const layout = isByVoters ? findBallotLayout(source, options) : findLayout(source.head, options);
   if (layout.names.length === 0) throw new TableProblem("it holds no table");
-  // Which line is the heading can't be asked before the sheet and the delimiter are known.
-  const isSplit = source.doubts.every(({ option }) => option === "encoding");
+  // Which line is the heading can't be asked before the encoding, the sheet and the delimiter are known.
+  const isSplit = source.doubts.length === 0;
   const doubts = [...source.doubts, ...(isSplit && layout.doubt !== undefined ? [layout.doubt] : [])];
   const isTentative = !isSplit || layout.doubt !== undefined;
   const hasStarredTotals = options.expected?.hasStarredTotals ?? source.known.delimiter === "|";
@@ -113,7 +114,9 @@ function refill<T>(list: T[], items: readonly T[]): void {
  * @throws TableProblem
  */
 export async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
-  const start = await readStart(bytes);
+  const start = (await readStart(bytes)).subarray(0, 100);
+  if (start.length === 0) throw new TableProblem("it's empty");
+
   const isByVoters = options.expected?.isByVoters === true;
   if (isByVoters && options.header === 0)
     throw new TableProblem("ballots need a heading; add a first line that names the columns, such as 1,2,3");
@@ -133,12 +136,7 @@ export async function openSource(bytes: Bytes, options: ReadOptions): Promise<So
       "it's a web page or XML, whatever its name says; open it in a spreadsheet and save it as .xlsx",
     );
 
-  return isByVoters ? openBallotText(await readWholeFile(bytes), options) : openCsv(bytes, options);
-}
-
-async function readStart(bytes: Bytes): Promise<Uint8Array> {
-  for await (const piece of bytes()) if (piece.length > 0) return piece.subarray(0, 100);
-  throw new TableProblem("it's empty");
+  return isByVoters ? openBallotText(bytes, options) : openCsv(bytes, options);
 }
 
 async function readWholeFile(bytes: Bytes): Promise<Uint8Array> {

@@ -12,7 +12,7 @@ describe("a table", () => {
   it("from German payroll is read without its title and total", async () => {
     const text =
       "Lohnjournal;;;\nMandant 12345 Werke GmbH;;;\n;;;\nNr;Name;geboren;Brutto\n00017;M\xfcller, J\xfcrgen;03.02.1975;58.200,00\n00018;Wei\xdf;17.07.1969;41.250,75\nSumme;;;99.450,75\n";
-    const { columns, rows, understood, leftOut, doubts } = await read(latin1(text));
+    const { columns, rows, understood, leftOut, doubts } = await read(latin1(text), { encoding: "windows-1252" });
     assert.deepEqual(columns, ["Nr", "Name", "geboren", "Brutto"]);
     assert.deepEqual(rows, [
       ["00017", "Müller, Jürgen", "1975-02-03", "58200.00"],
@@ -92,27 +92,6 @@ describe("a table", () => {
     assert.match(error.message, /line 2 has a quote within a cell/);
     assert.doesNotMatch(error.message, /Ada/);
   });
-});
-
-it("Japanese, Chinese and Korean text isn't taken for Greek or Russian, nor the other way around", async () => {
-  const file = (hex: string): Uint8Array =>
-    Buffer.concat([Buffer.from("name,n\n"), Buffer.from(hex, "hex"), Buffer.from(",1\n")]);
-  const names = {
-    shift_jis: ["8e529363", "山田"],
-    gbk: ["d5c5c8fd", "张三"],
-    "euc-kr": ["b1e8c3b6bcf6", "김철수"],
-    big5: ["b3afa46aa4e5", "陳大文"],
-  } as const;
-  for (const [encoding, [hex, name]] of Object.entries(names)) {
-    const [doubt] = (await readTable(file(hex))).doubts;
-    assert.equal(doubt?.readings.find(({ value }) => value === encoding)?.meaning, name);
-    assert.deepEqual((await readTable(file(hex), { encoding })).rows, [[name, "1"]]);
-  }
-  // Анна in Windows-1251, and Hélène on a Mac.
-  for (const hex of ["c0edede0", "488e6c8f6e65"]) {
-    const { doubts } = await readTable(file(hex));
-    assert.ok(doubts.every(({ readings }) => readings.every(({ value }) => !(value in names))));
-  }
 });
 
 it("a line in doubt is refused by readTable", async () => {

@@ -1,5 +1,5 @@
 import type { Program } from "@quorate/programs";
-import { detectUtf16 } from "./internal/formats/encodings.ts";
+import { detectBom, detectUtf16 } from "./internal/formats/encodings.ts";
 import { unusable } from "./select-columns.ts";
 
 type SizedProgram = Pick<Program, "name" | "maxLines">;
@@ -26,8 +26,8 @@ export function requireTableSize(bytes: Uint8Array, program: SizedProgram, file?
 /** Undefined for a workbook or another binary file, whose bytes say nothing about lines. */
 function toCodeUnits(bytes: Uint8Array): Uint8Array | Uint16Array | undefined {
   const start = bytes.subarray(0, 1_024);
-  const encoding = detectUtf16(start);
-  if (encoding === undefined) return start.includes(0) ? undefined : bytes;
+  const encoding = detectBom(start) ?? detectUtf16(start.subarray(0, 2));
+  if (encoding === undefined || encoding === "utf-8") return start.includes(0) ? undefined : bytes;
 
   const isLittleEndian = encoding === "utf-16le";
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

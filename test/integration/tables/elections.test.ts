@@ -139,6 +139,7 @@ const ENCODERS = {
   windows: toSingleBytes("windows-1252"),
   mac: toSingleBytes("macintosh"),
 };
+const STATED: Partial<Record<Encoding, string>> = { utf16: "utf-16le", windows: "windows-1252", mac: "macintosh" };
 
 const election = fc.tuple(fc.constantFrom(...LAYOUTS), fc.constantFrom(...EXTRAS)).chain(([ballot, extra]) => {
   const columns = [...extra[0], ...ballot[0]];
@@ -171,7 +172,8 @@ function save(rows: Rows, format: string, encoding: Encoding): Uint8Array {
 
 test(`an announced count ends green, adds up, and ignores the order of its rows (seed ${SEED})`, async () => {
   const property = fc.asyncProperty(election, fc.gen(), async (drawn, generate) => {
-    const { heading, rows, format, encoding, ...rules } = drawn;
+    const { heading, rows, format, encoding, settings, mapping } = drawn;
+    const rules = { settings, mapping: { ...mapping, encoding: STATED[encoding] } };
     const file = save([heading, ...rows], format, encoding);
     const pkg = await load(rules, file);
     assert.doesNotMatch(getSent(pkg) + readDataNote(pkg), /zqx/i);

@@ -138,12 +138,6 @@ test("an answer about one file isn't applied to one that was saved differently",
   assert.match(await runWith(german.replaceAll("\t", ";"), released), /"1250"/);
   assert.match(await runWith(american.replaceAll("\t", ","), released), /Does a point or a comma/);
   assert.match(await runWith(american, released), /Does a point or a comma/);
-
-  const mac = Buffer.from(german.replace("Köln", "M\x9fnchen"), "latin1");
-  assert.match(
-    (await load("totals", mac, { mapping })).notes?.join() ?? "",
-    /read as windows-1252, as the mapping says, but looks like/,
-  );
 });
 
 test("a filter that drops empty cells says so, and a confirmed table gets no warning", async () => {

@@ -37,7 +37,7 @@ it("1.250 is ambiguous in every file format, and each answer gives the matching 
   const rows = text.split("\n").map((line) => line.split(";"));
   for (const file of [
     text,
-    Buffer.from(text, "latin1"),
+    Buffer.from(`\ufeff${text}`, "utf16le"),
     `Sales\n\n${text}`,
     text.replaceAll(";", ","),
     xlsx({ rows }),

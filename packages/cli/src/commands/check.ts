@@ -34,6 +34,7 @@ export function checkCommand(command: Command): void {
     .option("--link <link>", "accept only a result of this announcement link, or of its file")
     .option("--rules <hash>", "accept only a job with this announced hash, from quorate job rules")
     .option("--table <file>", "accept only if this published table, read as the job says, yields the job's data")
+    .option("--encoding <name>", "encoding of that table, if it isn't UTF-8 and the job records none")
     .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
     .option("--set <name=value...>", "accept only these settings of a ready program, and defaults for the rest")
     .option("--arg <text...>", "accept only exactly these arguments of custom code")

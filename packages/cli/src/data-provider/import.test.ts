@@ -104,18 +104,21 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
       "latin1",
     );
   writeFileSync(file, datev("58.200,00"));
-  await assert.rejects(take(), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
-  await assert.rejects(take({ times: "1" }), { code: "USAGE_CONFIRM" });
+  await assert.rejects(take(), /isn't UTF-8.*--encoding windows-1252/);
+
+  const encoding = "windows-1252";
+  await assert.rejects(take({ encoding }), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
+  await assert.rejects(take({ encoding, times: "1" }), { code: "USAGE_CONFIRM" });
   assert.match(
     printed.logged,
     /preset: datev.*Reference: "Personalnummer".*income: "Gesamtbrutto" times 1, valid from "gültig ab"/s,
   );
   assert.match(
-    await take({ times: "1", dryRun: true }),
+    await take({ encoding, times: "1", dryRun: true }),
     /00017 · Name: Müller, Jürgen · Geburtsdatum: 1975-02-03 .*: 58200(\.00)?\n/,
   );
-  await assert.rejects(take(), /--times 1 /);
-  assert.match(await take({ times: "1", yes: true }), /2 added/);
+  await assert.rejects(take({ encoding }), /--times 1 /);
+  assert.match(await take({ encoding, times: "1", yes: true }), /2 added/);
   writeFileSync(file, datev("60.000,00"));
   assert.match(await take(), /1 added, 1 unchanged\. Earlier records replaced: 1/);
   writeFileSync(file, "id,income\n00017,5\n");
@@ -158,11 +161,11 @@ for (const [format, text] of Object.entries({
     const { file, printed, take } = await createDataProviderFixture(t);
     const lines = createFakeTerminal(t);
     writeFileSync(file, Buffer.from(text, "latin1"));
-    lines.push("9", "2", "", "1", "2", "n");
+    lines.push("99", "5", "", "1", "2", "n");
     await assert.rejects(take(), { code: "USAGE_CONFIRM" });
-    assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(--encoding macintosh\)/);
+    assert.match(printed.logged, /Which letters are right\?.*\n(.*\n){4}.* 5: Müller \(--encoding macintosh\)/);
     assert.match(printed.logged, /Encoding: macintosh .*name: Müller · born: 1990-04-03 .* income: 58200\n/s);
-    lines.push("2", "", "1", "2", "y");
+    lines.push("5", "", "1", "2", "y");
     assert.match(await take(), /1 added/);
     lines.push("y");
     assert.match(await take(), /1 unchanged/);

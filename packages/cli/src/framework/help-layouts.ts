@@ -152,7 +152,7 @@ export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
     example: "election.json --program stv --set winners=3 --again",
     usual: "program set again out",
     groups: {
-      "What to accept": "link rules table arg engine requester provider origin draw not-before",
+      "What to accept": "link rules table encoding arg engine requester provider origin draw not-before",
       Network: "market rpc origin-rpc offline",
       Files: "overwrite save badge",
     },

@@ -64,12 +64,13 @@ test("converts a ready program's table to UTF-8 CSV, unless it already is", asyn
   );
   writeFileSync("Tombola Frühling.csv", german);
   writeFileSync("plain.csv", "name;x\r\nAda;1,5\r\n");
-  const readTable = async (file: string): Promise<string> =>
+  const readTable = async (file: string, encoding?: string): Promise<string> =>
     new TextDecoder().decode(
-      [...(await loadPackage("draw", { ...limits, data: [file], set }, folder)).files.values()][1],
+      [...(await loadPackage("draw", { ...limits, data: [file], set, encoding }, folder)).files.values()][1],
     );
+  await assert.rejects(readTable("Tombola Frühling.csv"), /\n {2}--encoding windows-1252 {2}Straße, Jörg, Schäfer\n/);
   assert.equal(
-    await readTable("Tombola Frühling.csv"),
+    await readTable("Tombola Frühling.csv", "windows-1252"),
     // The unused address column is dropped.
     "name\nJörg Schäfer\nKäthe Bäcker\n",
   );

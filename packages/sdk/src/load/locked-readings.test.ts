@@ -68,6 +68,14 @@ for (const [name, { text, table, locked }] of Object.entries(STORED)) {
   });
 }
 
+test("a list that was locked with a detected encoding is made again once that is stated", async () => {
+  const files = { "list.csv": Buffer.from("name\nAda\nH\xe9l\xe8ne\n", "latin1") };
+  await assert.rejects(loadProgram({ program: "draw", files }, { rehearse: true }), /encoding.*windows-1252.*Hélène/);
+
+  const { pkg } = await load("", { files, table: { encoding: "windows-1250" } });
+  assert.equal(getList(pkg), "name\nAda\nHélčne\n");
+});
+
 test("the record of such a list counts the rows that it lacks", async () => {
   const { others } = await load(PAID, { table: ONLY_PAID });
 

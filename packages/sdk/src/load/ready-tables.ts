@@ -28,7 +28,7 @@ import { changedOrigin } from "./add-origins.ts";
 import { listBallotWarnings, listCountWarnings } from "./ballot-warnings.ts";
 import { type LockedReading, listLockedReadings, withoutUnmatched } from "./locked-readings.ts";
 import { listMappingWarnings, listRulesWarnings } from "./mapping-warnings.ts";
-import { checkSavedEncoding } from "./saved-encoding.ts";
+import { isSavedAs } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";
@@ -106,7 +106,7 @@ export async function withPreparedTables(
     const asking = { file, answers, ask, spelling, refuse, advice };
     const reading = await readForProgram(bytes, program, asking, { ...context, locked });
     if (mayBeLocked) lockedReadings.push(...listLockedReadings(reading, typed));
-    const { warnings, cells: _cells, hidesColumns: _hidesColumns, ...result } = reading;
+    const { cells: _cells, hidesColumns: _hidesColumns, ...result } = reading;
 
     const { input, options } = result;
     const { isCopy, report } = input;
@@ -122,7 +122,7 @@ export async function withPreparedTables(
     if (unconfirmed !== undefined) notes.push(warning);
 
     added = { ...added, ...input.settings };
-    notes.push(...warnings, ...listTableWarnings(file, result, spelling));
+    notes.push(...listTableWarnings(file, result, spelling));
     notes.push(...listBallotWarnings(file, preparedFile));
     if (hasNote && !isExtra) notes.push(...listMappingWarnings(file, preparedFile));
   }
@@ -158,7 +158,6 @@ async function readForProgram(
   { confirmMapping: confirm, locked }: LoadContext & { readonly locked: LockedReading | undefined },
 ): Promise<
   Omit<PreparedFile, "file" | "original"> & {
-    readonly warnings: readonly string[];
     readonly cells: Cells;
     readonly hidesColumns: boolean;
   }
@@ -170,9 +169,8 @@ async function readForProgram(
   let { mapping } = asking.answers;
 
   const saved = asking.answers.encoding === undefined ? mapping?.encoding : undefined;
-  // That check weighs a file's words, and voters write those of a count.
-  const isChecked = saved !== undefined && !takesCandidates(program);
-  const { applies = true, likelier } = isChecked ? await checkSavedEncoding(bytes, saved) : {};
+  // The reader of ballots decides that itself, so that no voter can change what the job records.
+  const applies = saved === undefined || takesCandidates(program) || (await isSavedAs(bytes, saved));
   const expected = {
     ...expectTable(program, settings),
     canAsk: asking.ask !== undefined,
@@ -204,11 +202,6 @@ async function readForProgram(
   const copy =
     hidesColumns || hidesFilter ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
 
-  const advice = `Check its letters, and add ${asking.spelling.option("encoding", likelier)} if they're wrong.`;
-  const warnings = likelier
-    ? [`${name} is read as ${saved}, as the mapping says, but looks like ${likelier}. ${advice}`]
-    : [];
-
   // A line that was typed may be part of an announced hash.
   const { line, isSum } = input.total ?? {};
   const isAnswered = isSum && !asking.answers.skipLines?.some((typed) => typed === line);
@@ -223,7 +216,6 @@ async function readForProgram(
     hidesColumns,
     options: recorded,
     hasOtherEncoding: !applies && options.encoding === undefined,
-    warnings,
   };
 }
 

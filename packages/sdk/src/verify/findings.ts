@@ -26,7 +26,7 @@ export type FailureData = MalformedData &
   Plain<"rulesUnprovable" | "rulesHiddenFiles" | "otherRules" | "otherEngine" | "otherArgs" | "notReady"> &
   Plain<"otherTableRules" | "privateFilter" | "tableRulesHidden"> &
   Plain<"tableHidden" | "otherTable" | "tableUnrecorded" | "tableUntrue" | "tableNoteUnreadable"> &
-  Plain<"ownCopy" | "otherSecondVotes"> &
+  Plain<"ownCopy" | "tableEncoding" | "otherSecondVotes"> &
   // The chain.
   Plain<"noJob" | "noResult" | "otherResult" | "falseEvidence" | "evidenceContradicted" | "providersUnread"> &
   // A draw.

@@ -230,28 +230,6 @@ test("only the heading decides the delimiter and the kind of file", async () => 
     assert.deepEqual((await prepare(`Best, first;Why\nAda;a,${comment}\nBo;b,c\n`, mapping)).lines, ["1", "Ada", "Bo"]);
 });
 
-test("finds the announced names in older encodings, whatever else voters write", async () => {
-  const count = async (name: string, written: string, comment: string) => {
-    const bytes = Buffer.from(`${written}?,Why\n${written},\nBo,${comment}\n`, "latin1");
-    const mapping = { columns: { 1: `${name}?` }, ignore: ["Why"] };
-    return (await prepare(bytes, mapping, { settings: { candidates: `Bo; ${name}` } })).lines.slice(1).sort();
-  };
-
-  for (const [name, written] of [
-    ["Müller", "M\xfcller"],
-    ["Müller", "M\x9fller"],
-    ["Müller", "M\x81ller"],
-    ["Müller", "M\xc3\xbcller"],
-    ["Łukasz", "\xa3ukasz"],
-    ["Иван", "\xc8\xe2\xe0\xed"],
-    ["山田", "\x8e\x52\x93\x63"],
-  ] as const)
-    for (const comment of ["", "tr\xe8s bien", "\xef\xf0\xe8\xe2\xe5\xf2 \xe4\xf0\xf3\xe7\xfc\xff"])
-      assert.deepEqual(await count(name, written, comment), ["Bo", name]);
-
-  await assert.rejects(count("Łukasz", "?ukasz", "tr\xe8s bien"), /can't spell "Łukasz"; export it again/);
-});
-
 test("finds the heading below a title, and in Qualtrics' three lines", async () => {
   assert.deepEqual((await prepare("Board,,\n\n1,2,3\nBo,,\n")).lines, ["1", "Bo"]);
 

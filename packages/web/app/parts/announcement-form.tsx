@@ -7,13 +7,13 @@ import { type Address, isAddress } from "viem";
 import { explain } from "../lib/explain.ts";
 import { useTask } from "../lib/use-task.ts";
 import { Button, Checkbox, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
-import { TableChoice } from "./table-choice.tsx";
+import { type ChosenTable, readChosenTable, TableChoice } from "./table-choice.tsx";
 import { type TakenLink, takeLink } from "./take-link.ts";
 
 /** What a reader requires of a job. */
 export type Requirements = Pick<
   CertificateAccepts,
-  "requester" | "rules" | "settings" | "engine" | "notBefore" | "table"
+  "requester" | "rules" | "settings" | "engine" | "notBefore" | "table" | "encoding"
 > & {
   /** A link has the account and the rules, so it only comes with a time and a table. */
   readonly link?: TakenLink;
@@ -47,7 +47,7 @@ export default function AnnouncementForm({
   readonly onClose: () => void;
 }): ReactNode {
   const [typed, setTyped] = useState(EMPTY);
-  const [table, setTable] = useState<File>();
+  const [table, setTable] = useState<ChosenTable>();
   const [linkFile, setLinkFile] = useState<{ readonly name: string; readonly link: TakenLink }>();
   const [skipsTable, setSkipsTable] = useState(false);
   const { run, error } = useTask();
@@ -61,7 +61,7 @@ export default function AnnouncementForm({
   });
   const compare = async (): Promise<void> => {
     const rules = canSkipTable && skipsTable ? withoutTable : required?.rules;
-    onCompare({ ...required, rules, table: table && new Uint8Array(await table.arrayBuffer()) });
+    onCompare({ ...required, rules, ...(await readChosenTable(table)) });
     onClose();
   };
 
@@ -123,7 +123,7 @@ export default function AnnouncementForm({
         </Checkbox>
       )}
       {isCountAsText && accountField}
-      {hasData && <TableChoice file={table} onChange={setTable} />}
+      {hasData && <TableChoice chosen={table} onChange={setTable} />}
       {isEmpty && (
         <Disclosure title="I only have a hash or settings" isOpenAtFirst={Object.values(typed).some(Boolean)}>
           <div className="stack">

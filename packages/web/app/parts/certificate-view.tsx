@@ -177,11 +177,11 @@ async function compare(
 async function compareWithLink(
   certificate: Certificate | string,
   { text, hash }: TakenLink,
-  { notBefore, table }: Requirements,
+  { notBefore, table, encoding }: Requirements,
   options: CheckCertificateOptions & { readonly relays: RelayClient | readonly string[] },
 ): Promise<Compared> {
   const [{ checkLink }, seenAt] = await Promise.all([import("@quorate/sdk/internal/links"), readSeenAt(hash)]);
-  const accepts = { ...options.accepts, table };
+  const accepts = { ...options.accepts, table, encoding };
   const { link, results } = await checkLink(text, { ...options, accepts, certificate, notBefore, seenAt });
   return { ...(results[0] as CheckedCertificate), announcement: link.announcement };
 }

@@ -1,21 +1,35 @@
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
 import { Button, FileDrop } from "../ui/index.ts";
+
+// It brings the table reader.
+const EncodingChoice = lazy(() => import("./encoding-choice.tsx"));
+
+/** A reader's file, with the encoding that they picked. */
+export type ChosenTable = { readonly file: File; readonly encoding?: string };
+
+/** What a check takes of it. */
+export async function readChosenTable(
+  chosen: ChosenTable | undefined,
+): Promise<{ readonly table: Uint8Array | undefined; readonly encoding: string | undefined }> {
+  return { table: chosen && new Uint8Array(await chosen.file.arrayBuffer()), encoding: chosen?.encoding };
+}
 
 /** Takes the table that a reader compares with a job's data. */
 export function TableChoice({
-  file,
+  chosen,
   onChange,
 }: {
-  readonly file: File | undefined;
-  readonly onChange: (file: File | undefined) => void;
+  readonly chosen: ChosenTable | undefined;
+  readonly onChange: (chosen: ChosenTable | undefined) => void;
 }): ReactNode {
+  const { file, encoding } = chosen ?? {};
   return (
     <>
       <FileDrop
         isCompact
         label="Have the original table? It stays in this browser."
         button="Choose it"
-        onFiles={([chosen]) => onChange(chosen)}
+        onFiles={([first]) => onChange(first && { file: first })}
       />
       {file !== undefined && (
         <p className="row-apart">
@@ -24,6 +38,11 @@ export function TableChoice({
             Remove
           </Button>
         </p>
+      )}
+      {file !== undefined && (
+        <Suspense>
+          <EncodingChoice file={file} value={encoding} onChange={(picked) => onChange({ file, encoding: picked })} />
+        </Suspense>
       )}
     </>
   );

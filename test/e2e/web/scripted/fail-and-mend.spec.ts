@@ -31,6 +31,7 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await open(linkTo("rate.js", BROKEN));
   await connect();
   await page.locator("input[type=file]").setInputFiles({ name: "may.csv", mimeType: "text/csv", buffer: TABLE });
+  await page.getByRole("button", { name: "Straße, Mühlweg" }).click();
   await expect(page.getByRole("region", { name: "Your table may.csv" }).getByText("Mühlweg")).toBeVisible();
 
   const second = await tab(linkTo("other.lua", ""));

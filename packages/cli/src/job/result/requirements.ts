@@ -9,6 +9,7 @@ import { type OriginOptions, readRecipes } from "../request/origins.ts";
 export type RequirementOptions = OriginOptions & {
   readonly rules?: string;
   readonly table?: string;
+  readonly encoding?: string;
   readonly program?: string;
   readonly set?: readonly string[];
   readonly arg?: readonly string[];
@@ -31,6 +32,8 @@ export function parseRequirements(options: RequirementOptions): Omit<Certificate
   const { rules, program, set, arg, engine, requester, draw, notBefore, provider, offline } = options;
   if (draw !== undefined && requester === undefined)
     throw usage("Any account can use a draw's name. Add --requester to --draw.");
+  if (options.encoding !== undefined && options.table === undefined)
+    throw usage("--encoding is that of your table. Add --table.");
   if (rules !== undefined && !HASH.test(rules))
     throw usage(`--rules "${rules}" isn't a hash. Copy all 66 characters from the announcement.`);
   if (program !== undefined && findProgram(program) === undefined && !HASH.test(program)) {
@@ -47,6 +50,7 @@ export function parseRequirements(options: RequirementOptions): Omit<Certificate
   const required = {
     rules,
     table: options.table === undefined ? undefined : readInput(options.table),
+    encoding: options.encoding,
     program,
     settings,
     args: arg,

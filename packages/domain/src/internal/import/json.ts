@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
 import {
+  canAnswer,
   type DecimalMark,
   isSameColumn,
   MAX_ROW_LENGTH,
@@ -42,11 +43,14 @@ export async function* readJson(source: JsonSource, watcher: TableWatcher): Asyn
   watcher.onAsides?.(remarks, []);
 }
 
-/** Detects a JSON file's encoding. */
+/** Opens a JSON file's text. */
 export async function openJson({ path, encoding, habits }: JsonSource): Promise<OpenText> {
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
   const text = await openText(bytes, encoding);
-  return text.doubts.length > 0 && habits?.encoding !== undefined ? await openText(bytes, habits.encoding) : text;
+  const saved = habits?.encoding;
+  return saved !== undefined && text.doubts.some((doubt) => canAnswer(doubt, saved))
+    ? await openText(bytes, saved)
+    : text;
 }
 
 /**

@@ -86,7 +86,7 @@ export async function readColumns(source: ImportSource): Promise<readonly string
   if (source.format === "csv") {
     const { names } = await withSourceErrors(source, async () => {
       const table = await openFile(source);
-      assertUnambiguous(table.doubts.filter(({ option }) => option !== "encoding"));
+      assertUnambiguous(table.doubts);
       return table;
     });
     return names.filter((name) => name !== "");

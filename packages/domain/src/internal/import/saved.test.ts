@@ -95,12 +95,17 @@ const encodings: Readonly<Record<string, (text: string) => Uint8Array>> = {
   "UTF-8": strToU8,
   "UTF-8 with its mark": (text) => strToU8(`\ufeff${text}`),
   "UTF-16": (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
-  "UTF-16 without its mark": (text) => Buffer.from(text, "utf16le"),
+  "UTF-16le": (text) => Buffer.from(text, "utf16le"),
   "UTF-16 of other machines": (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
   "Windows-1252": (text) => Buffer.from(text, "latin1"),
-  "Mac Roman": inPage(macRoman),
-  "code page 850": inPage(dos),
+  macintosh: inPage(macRoman),
+  cp850: inPage(dos),
 };
+/** A saved encoding must not garble a file that shows its own. */
+const withEncoding = (name: string): ImportMapping => ({
+  ...mapping,
+  encoding: /^UTF-\d+( |$)/.test(name) ? "cp850" : name,
+});
 
 const spellings: Readonly<Record<string, string>> = {
   "as it was": csv(),
@@ -153,7 +158,7 @@ describe("a record file", () => {
         if (text.includes("€") || (text.includes("\u00a0") && !encoding.startsWith("UTF"))) {
           if (!encoding.startsWith("UTF")) continue;
         }
-        const found = await take(encode(text));
+        const found = await take(encode(text), "csv", withEncoding(encoding));
         if (typeof found !== "string") assert.deepEqual(found, clean, `${encoding}, ${spelling}`);
         else {
           outcomes.push(`${encoding}, ${spelling}: ${found}`);
@@ -168,9 +173,9 @@ describe("a record file", () => {
   it("reads the same as a workbook, JSON or JSON Lines", async () => {
     assert.deepEqual(await take(workbook([header, ...people])), clean);
     assert.deepEqual(await take(workbook([["Payroll"], [], header, ...spell({ date: german.date as never })])), clean);
-    for (const encode of Object.values(encodings)) {
-      assert.deepEqual(await take(encode(JSON.stringify(objects, null, 2)), "json"), clean);
-      assert.deepEqual(await take(encode(lines.replaceAll("\n", "\r\n")), "json"), clean);
+    for (const [encoding, encode] of Object.entries(encodings)) {
+      assert.deepEqual(await take(encode(JSON.stringify(objects, null, 2)), "json", withEncoding(encoding)), clean);
+      assert.deepEqual(await take(encode(lines.replaceAll("\n", "\r\n")), "json", withEncoding(encoding)), clean);
     }
   });
 
@@ -217,7 +222,11 @@ describe("a record file", () => {
     for (const rest of ["a1c06ad015", "a1c06ad025", "5943ccdc15", "5943ccdc25"]) {
       const page = Buffer.from(common + rest, "hex");
       assert.deepEqual(
-        await take(Uint8Array.from([...csv()], (letter) => page[letters.indexOf(letter)] ?? 0)),
+        await take(
+          Uint8Array.from([...csv()], (letter) => page[letters.indexOf(letter)] ?? 0),
+          "csv",
+          withEncoding(rest.startsWith("a1") ? "cp1141" : "cp037"),
+        ),
         clean,
         rest,
       );

@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
 import {
+  canAnswer,
   createEvidence,
   type DateOrder,
   type DecidingOption,
@@ -62,14 +63,19 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
   const table = await inspectTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
-  for (const { option, readings } of table.doubts) {
+  for (const doubt of table.doubts) {
+    const { option, readings } = doubt;
     const specified = habits[option as keyof FormatHints];
     const sheets = readings.map(({ value }) => String(value));
     const value =
       option === "sheet" && !sheets.includes(specified as string)
         ? await findSheet(habits.columns, sheets, bytes, options)
         : specified;
-    if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
+    const isAnswer =
+      option === "encoding" && typeof value === "string"
+        ? canAnswer(doubt, value)
+        : readings.some((reading) => reading.value === value);
+    if (isAnswer) decided.push([option, value]);
   }
   const open = decided.length === 0 ? table : await inspectTable(bytes, { ...options, ...Object.fromEntries(decided) });
   if (open.known.headerLine === 0 && options.header === undefined && open.doubts.length === 0)
@@ -126,6 +132,12 @@ export function assertUnambiguous([doubt]: readonly TableDoubt[]): void {
       doubt.option === "lines" ? "the options `skipLines` and `keepLines`" : `the option \`${doubt.option}\``;
     throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with ${flags} (in code: ${inCode})`);
   }
+  // Its readings quote the file, which an error must not.
+  if (doubt.option === "encoding")
+    throw new TableProblem(
+      "it isn't UTF-8; save it as UTF-8, or state its encoding, such as with --encoding windows-1252, or with " +
+        '"encoding": "windows-1252" in its mapping. An import in a terminal shows the names that each one gives',
+    );
   const values = doubt.readings.map(({ value }) => JSON.stringify(value)).join(" or ");
   throw new TableProblem(
     `${WHAT[doubt.option]} can be ${values}; say which with --${doubt.option} (in code: the option \`${doubt.option}\`)`,
@@ -136,8 +148,7 @@ const NO_HEADING =
   "its first line looks like data; put the names of the columns above it, or say with --header in which line " +
   "they are (0: there are none)";
 
-const WHAT: Readonly<Record<Exclude<DecidingOption, "header">, string>> = {
-  encoding: "its encoding",
+const WHAT: Readonly<Record<Exclude<DecidingOption, "header" | "encoding">, string>> = {
   delimiter: "what divides its columns",
   sheet: "the sheet",
   decimal: "its decimal mark",

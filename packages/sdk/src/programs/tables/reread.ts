@@ -5,9 +5,12 @@ import { nameKey, nativeFormat, type Program } from "@quorate/programs";
 import {
   type Cells,
   COPY_FORMAT,
+  canAnswer,
   expectTable,
   findColumn,
+  findEncodingDoubt,
   neededColumns,
+  openText,
   type PrepareOptions,
   prepareTable,
   readCells,
@@ -44,15 +47,38 @@ export type RereadTable = PreparedFile & {
 /**
  * Reads an original as the job says, or else as the table reader proposes. A draw's names may be saved in any way.
  *
+ * @param encoding What the reader states, for an original whose encoding the job doesn't settle.
  * @returns How it was read. Undefined unless that yields the job's data.
  */
 export async function rereadOriginal(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
+  encoding?: string,
 ): Promise<RereadTable | undefined> {
-  const list = (await isSameList(table, original, claimed)) ? await rereadList(table, claimed) : undefined;
-  return list === undefined ? await reread(table, original, claimed) : { ...list, original };
+  const list = (await isSameList(table, original, claimed, encoding)) ? await rereadList(table, claimed) : undefined;
+  if (list !== undefined) return { ...list, original };
+
+  const read = await reread(table, original, claimed);
+  const isStated = read === undefined && encoding !== undefined && (await lacksEncoding(original, claimed));
+  return isStated ? await reread(table, original, claimed, encoding) : read;
+}
+
+/** Whether the reader has yet to state an original's encoding. A mistyped name states none. */
+export async function needsEncoding(
+  original: Uint8Array,
+  claimed: RecordedTable | undefined,
+  stated: string | undefined,
+): Promise<boolean> {
+  const opened = stated === undefined ? undefined : await openText(() => [], stated).catch(() => undefined);
+  return opened === undefined && (await lacksEncoding(original, claimed));
+}
+
+/** Whether only the reader can say how an original is encoded. A stored job doesn't record one that was detected. */
+async function lacksEncoding(original: Uint8Array, claimed: RecordedTable | undefined): Promise<boolean> {
+  const doubt = await findEncodingDoubt(original);
+  const recorded = claimed?.choices.encoding;
+  return doubt !== undefined && (recorded === undefined || !canAnswer(doubt, recorded));
 }
 
 /** Reads the list that a draw got, as if that were its original. */
@@ -74,10 +100,11 @@ async function reread(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
+  encoding?: string,
 ): Promise<RereadTable | undefined> {
   // A stored job may lack every row with asterisks. Naming those rows tells the reader more than a refusal would.
   for (const hasStarredTotals of [undefined, true]) {
-    const read = await unlessRefused(() => readAsClaimed(table, original, claimed, hasStarredTotals));
+    const read = await unlessRefused(() => readAsClaimed(table, original, claimed, hasStarredTotals, encoding));
     const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;
     if ([read?.input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return read;
   }
@@ -89,6 +116,7 @@ async function readAsClaimed(
   original: Uint8Array,
   claimed: RecordedTable | undefined,
   hasStarredTotals: boolean | undefined,
+  encoding: string | undefined,
 ): Promise<RereadTable | undefined> {
   const { choices, stale = [] } = claimed ?? {};
 
@@ -99,7 +127,8 @@ async function readAsClaimed(
   // An answer that the job calls stale is still in the mapping, so the table reader decides that again.
   const { columns, where, ...format } = choices ?? {};
   const options = { ...format, ...Object.fromEntries(stale.map((name) => [name, undefined])), settings };
-  const cells = await readTable({ ...table, bytes: original, settings }, options, hasStarredTotals);
+  const stated = { ...options, encoding: encoding ?? options.encoding };
+  const cells = await readTable({ ...table, bytes: original, settings }, stated, hasStarredTotals);
   const isUnicode = [choices?.encoding, cells.source.known.encoding].some((name) => /^utf/i.test(name ?? ""));
   if (stale.includes("encoding") && !isUnicode) return undefined;
 

@@ -14,12 +14,13 @@ export async function isSameList(
   { program, bytes }: { readonly program: Program; readonly bytes: Uint8Array },
   file: Uint8Array,
   claimed: RecordedTable | undefined,
+  encoding?: string,
 ): Promise<boolean> {
   if (program.name !== "draw" || (claimed !== undefined && !isWholeColumn(claimed))) return false;
 
   const lists = await unlessRefused(async () => {
     for (const each of [bytes, file]) requireTableSize(each, program);
-    return await readNameLists(file);
+    return await readNameLists(file, encoding ?? claimed?.choices.encoding);
   });
   if (lists === undefined) return false;
 

@@ -71,18 +71,23 @@ async function compareRulesWithTable(accepts: CertificateAccepts, shown: ShownJo
   const rules = compareRules(accepts, shown);
   if (!isFailure(rules) || rules.code !== "privateFilter" || accepts.table === undefined) return rules;
 
-  const { revealFilters } = await loadTables();
-  const pkg = await revealFilters({ ...shown.pkg, program: shown.program } as IdentifiedJob, accepts.table);
-  return compareRules(accepts, { ...shown, pkg });
+  const { compareTables, revealFilters } = await loadTables();
+  const job = { ...shown.pkg, program: shown.program } as IdentifiedJob;
+  const pkg = await revealFilters(job, accepts.table, accepts.encoding);
+  const revealed = compareRules(accepts, { ...shown, pkg });
+  if (!isFailure(revealed)) return revealed;
+
+  const tables = await compareTables({ job, published: accepts.table, encoding: accepts.encoding });
+  return isFailure(tables) && tables.code === "tableEncoding" ? tables : revealed;
 }
 
 /** @param job Undefined unless its program is known, and all of its data is shown. */
 async function compareReading(
   job: IdentifiedJob | undefined,
-  { accepts: { table: published }, tableCoverage: coverage }: ComparedRules,
+  { accepts: { table: published, encoding }, tableCoverage: coverage }: ComparedRules,
 ): Promise<ComparedTables | Failure> {
   if (job !== undefined && (job.program.kind === "ready" || published !== undefined))
-    return await (await loadTables()).compareTables({ job, published, coverage });
+    return await (await loadTables()).compareTables({ job, published, encoding, coverage });
 
   return published === undefined ? { tables: [], doubts: [] } : incomparable({ code: "tableHidden" });
 }

@@ -264,10 +264,24 @@ test("a job can't call an announced answer stale that fits its file", async () =
   ] as const;
 
   for (const [answer, table] of cases) {
-    const detected = await loadProgram({ program: "totals@1.2", files: { "t.csv": table } });
+    const other = "encoding" in answer ? { encoding: "windows-1252" } : {};
+    const detected = await loadProgram({ program: "totals@1.2", files: { "t.csv": table }, table: other });
     const forged = forge(detected, { columns, ...answer }, { stale: Object.keys(answer) });
     assert.match(await judge(forged, { rules: await announce(answer), table }), /doesn't yield/);
   }
+});
+
+test("the reader states an encoding that a stored job doesn't record", async () => {
+  const table = Buffer.from("group,amount\nMüller,5\nKöln,7\n", "latin1");
+  const pkg = await loadProgram({ program: "totals@1.2", files: { "t.csv": table }, table: { encoding: "ansi" } });
+  assert.equal(await judge(pkg, { rules: await announce({ encoding: "ansi" }), table }), "");
+
+  const stored = forge(pkg, { columns: { group: "group", amount: "amount" } });
+  const accepts = { rules: await announce({}), table };
+  for (const encoding of [undefined, "mistyped"])
+    assert.match(await judge(stored, { ...accepts, encoding }), /^Can't compare.*--encoding/);
+  assert.equal(await judge(stored, { ...accepts, encoding: "windows-1252" }), "");
+  assert.match(await judge(stored, { ...accepts, encoding: "macintosh" }), /doesn't yield/);
 });
 
 test("rows above the heading aren't taken for a harmless title", async () => {

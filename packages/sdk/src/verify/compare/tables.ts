@@ -22,6 +22,7 @@ import {
 import {
   inspectData,
   type JobTable,
+  needsEncoding,
   type RereadTable,
   rereadOriginal,
   withFilterValues,
@@ -53,6 +54,8 @@ type TableCheck = {
   readonly job: IdentifiedJob;
   /** The reader's copy of the main table. */
   readonly published: Uint8Array | undefined;
+  /** Its encoding, if the reader states one. */
+  readonly encoding?: string | undefined;
   /** What the reader's rules hash says about the main table. */
   readonly coverage?: TableCoverage | undefined;
 };
@@ -88,11 +91,11 @@ export async function compareTables(parameters: TableCheck): Promise<ComparedTab
  * Gives a job's private filters the values that they have in the reader's table, for the comparison with a rules hash.
  * That hash has them if its mapping didn't say that they're private.
  */
-export async function revealFilters(job: IdentifiedJob, published: Uint8Array): Promise<Package> {
+export async function revealFilters(job: IdentifiedJob, published: Uint8Array, encoding?: string): Promise<Package> {
   const { options, tables = [] } = readTableRecord(job) ?? {};
   const main = listTables(job, tables).find((table) => !isExtra(table));
   const claimed = tables.find(({ file }) => file === main?.file);
-  const read = main && (await rereadOriginal(main, published, claimed));
+  const read = main && (await rereadOriginal(main, published, claimed, encoding));
   if (claimed === undefined || read === undefined) return job;
 
   const choices = withFilterValues(claimed.choices, read.cells);
@@ -124,13 +127,13 @@ function isExtra({ file, program, settings }: JobTable): boolean {
 async function compareTable(
   table: JobTable,
   claimed: RecordedTable | undefined,
-  { published, coverage }: TableCheck,
+  { published, encoding, coverage }: TableCheck,
 ): Promise<ComparedTable | Failure> {
   const isOwnOriginal = claimed?.original === sha256(table.bytes).slice(2);
   const original = published ?? (isOwnOriginal ? table.bytes : undefined);
   const isOwnCopy =
     claimed !== undefined && !isOwnOriginal && published !== undefined && equalBytes(published, table.bytes);
-  const read = original && (await rereadOriginal(table, original, claimed));
+  const read = original && (await rereadOriginal(table, original, claimed, encoding));
   const verified = read && recordTable(read);
 
   // Such a job has the reader's file, and the inspection below says what's wrong with it.
@@ -138,6 +141,7 @@ async function compareTable(
   if (original !== undefined && verified === undefined && !isSentAsItIs) {
     if (published === undefined) return refused({ code: "tableUntrue" });
     if (isOwnCopy) return incomparable({ code: "ownCopy" });
+    if (await needsEncoding(published, claimed, encoding)) return incomparable({ code: "tableEncoding" });
     return refused({ code: claimed === undefined ? "tableUnrecorded" : "otherTable" });
   }
 

@@ -16,6 +16,8 @@ export type CertificateAccepts = MarketDomain & {
   readonly args?: readonly string[] | undefined;
   /** The table that the organizer published. Read as the job says, it has to yield the job's data. */
   readonly table?: Uint8Array | undefined;
+  /** The encoding of `table`, such as `windows-1252`. Only needed if it isn't UTF-8 and the job doesn't record one. */
+  readonly encoding?: string | undefined;
   /** The engine with its version, such as `wasi-p1@1.3.0`. */
   readonly engine?: string | undefined;
   /** The account that has to have requested the job. */
@@ -43,6 +45,7 @@ const ACCEPTS: OptionNames<CertificateAccepts> = {
   settings: true,
   args: true,
   table: true,
+  encoding: true,
   engine: true,
   requester: true,
   draw: true,
@@ -100,6 +103,7 @@ export function validateOptions(
   if (engine !== undefined && !(typeof engine === "string" && /^[\w-]+@\S+$/.test(engine)))
     refuse("engine isn't a name and version, such as wasi-p1@1.3.0");
   if (accepts.table !== undefined && !(accepts.table instanceof Uint8Array)) refuse("table isn't the bytes of a file");
+  if (!["undefined", "string"].includes(typeof accepts.encoding)) refuse("encoding isn't a name");
   if (notBefore !== undefined) parseNotBefore(notBefore);
 
   const { program, requester, draw, providers, origins } = accepts;

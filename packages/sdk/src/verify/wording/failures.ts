@@ -44,6 +44,8 @@ export const failureWording: FailureWording = {
   tableUnrecorded: "The job doesn't say how its table was read, and without options, yours doesn't yield its data.",
   tableUntrue: "The job's table wasn't read as the job says.",
   tableNoteUnreadable: "The job's note about its table is damaged, or from a newer version. Update, and try again.",
+  tableEncoding:
+    "Your table isn't UTF-8, and the job doesn't say its encoding. State the one that spells its names right, such as windows-1252: with --encoding, as accepts.encoding in code, or in the app's comparison.",
   ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",
   otherSecondVotes: "Your table has another number of second votes than the organizer states.",
 

@@ -84,7 +84,7 @@ function FoundResult({
   const [input, setInput] = useState<ReaderInput>();
   const [hasForm, setHasForm] = useState(false);
   const isDrawn = isDraw(opened.announcement.program);
-  const { notBefore, table } = input ?? {};
+  const { notBefore, table, encoding } = input ?? {};
   const states = opened.results.map(({ state }) => state);
 
   return (
@@ -93,7 +93,7 @@ function FoundResult({
         network={network}
         check={async (options) => {
           const { certificate } = result;
-          const accepts = { ...options.accepts, table };
+          const accepts = { ...options.accepts, table, encoding };
           const { results } = await checkLink(opened, { ...options, accepts, certificate, notBefore, seenAt });
           return results[0] as CheckedCertificate;
         }}

@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from "react";
 import { useTask } from "../../lib/use-task.ts";
-import { TableChoice } from "../../parts/table-choice.tsx";
+import { type ChosenTable, readChosenTable, TableChoice } from "../../parts/table-choice.tsx";
 import { Button, ErrorNote, TextField } from "../../ui/index.ts";
 
 /** What a reader knows from elsewhere. */
@@ -9,6 +9,7 @@ export type ReaderInput = {
   /** When the link was public, in Unix seconds. */
   readonly notBefore: number | undefined;
   readonly table: Uint8Array | undefined;
+  readonly encoding: string | undefined;
 };
 
 /** Takes what no link can supply: when it was published, and the original table. */
@@ -20,13 +21,13 @@ export default function ReaderForm({
   readonly onCompare: (input: ReaderInput) => void;
 }): ReactNode {
   const [time, setTime] = useState("");
-  const [file, setFile] = useState<File>();
+  const [chosen, setChosen] = useState<ChosenTable>();
   const { run, error } = useTask();
   const isTime = /^(2\d{3}-|$)/.test(time);
 
   const compare = async (): Promise<void> => {
-    const table = file && new Uint8Array(await file.arrayBuffer());
-    onCompare({ id: crypto.randomUUID(), notBefore: time === "" ? undefined : Date.parse(time) / 1_000, table });
+    const table = await readChosenTable(chosen);
+    onCompare({ id: crypto.randomUUID(), notBefore: time === "" ? undefined : Date.parse(time) / 1_000, ...table });
   };
 
   return (
@@ -41,7 +42,7 @@ export default function ReaderForm({
           onChange={setTime}
         />
       )}
-      <TableChoice file={file} onChange={setFile} />
+      <TableChoice chosen={chosen} onChange={setChosen} />
       {error !== undefined && <ErrorNote error={error} />}
       <div className="row">
         <Button isDisabled={!isTime} onPress={() => void run(compare)}>

@@ -10,7 +10,7 @@ const bytes = Buffer.from(
   "Straße;Zähler;Stand;Telefon\r\nAm Ufer 1;A, links;10,5;0151 2\r\nAm Ufer 2;B;;0151 3\r\n",
   "latin1",
 );
-const sheet = await readSheet({ name: "Zähler.csv", bytes });
+const sheet = await readSheet({ name: "Zähler.csv", bytes }, { encoding: "windows-1252" });
 
 async function prepare(
   example: string,
@@ -18,7 +18,10 @@ async function prepare(
   columns = {},
   args = "",
 ): Promise<ReadyTable & { text: string }> {
-  const opened = await openSheet({ name: "a.csv", bytes: Buffer.from(text) }, { example });
+  const opened = await openSheet(
+    { name: "a.csv", bytes: Buffer.from(text) },
+    { example, reading: text === bytes ? { encoding: "windows-1252" } : {} },
+  );
   const prepared = opened.prepare(columns, args, []);
   return { ...prepared, text: new TextDecoder().decode(prepared.sent?.data[0]?.bytes) };
 }

@@ -76,7 +76,10 @@ it("converts other encodings for a custom program, and UTF-8 text only for the e
   const gets = async (name: string, bytes: Uint8Array, isWritten: boolean): Promise<string> =>
     new TextDecoder().decode((await readableFile({ name, bytes }, { isWritten })).bytes);
   const csv = "Straße,Stand\nMühlweg,10.5\n";
-  assert.equal(await gets("a.csv", Buffer.from(text, "latin1"), false), csv);
+  const older = { name: "a.csv", bytes: Buffer.from(text, "latin1") };
+  assert.equal((await readableFile(older, { isWritten: false })).from?.isInDoubt, true);
+  const { bytes } = await readableFile(older, { isWritten: false, reading: { encoding: "windows-1252" } });
+  assert.equal(new TextDecoder().decode(bytes), csv);
   assert.equal(await gets("a.csv", utf8(text), true), csv);
   assert.equal(await gets("a.csv", utf8(text), false), text);
   assert.equal(await gets("a.txt", utf8(text), true), text);
