@@ -119,7 +119,7 @@ async function loadList({ token }: Payout, file: ListFile): Promise<Table & { re
     throw new Error(error.message.replaceAll(/table: (\{.*\})/g, (_, json: string) => toSetting(file, json)));
   });
 
-  if (table === undefined || table.unconfirmed?.guessed.length) {
+  if (table === undefined) {
     const example = toSetting(file, '{"columns":{"account":"Wallet","amount":"Reward"}}');
     throw new Error(`${path} needs the headings "account" and "amount". Or name yours, as with ${example}.`);
   }

@@ -84,7 +84,7 @@ function quote(value: unknown): string {
 }
 
 /** The Levenshtein distance. */
-function getDistance(from: string, to: string): number {
+export function getDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, at) => at);
   for (const letter of from) {
     let left = Number.POSITIVE_INFINITY;

@@ -6,7 +6,7 @@ export { createSemaphore, type Semaphore } from "./async/semaphore.ts";
 export { getServerHealth, ServerHealth } from "./async/server-health.ts";
 export { getBackoffMs, Pulse, pause, pauseUnlessAborted, untilAborted, waitForLock } from "./async/waiting.ts";
 export { bigEndian, concatBytes, equalBytes, fromUtf8, hex, key32, utf8 } from "./bytes.ts";
-export { checkArguments, checkOptions, type OptionNames } from "./check-options.ts";
+export { checkArguments, checkOptions, getDistance, type OptionNames } from "./check-options.ts";
 export {
   checkEncryptionKey,
   type EncryptionKeyPair,

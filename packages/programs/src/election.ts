@@ -3,7 +3,7 @@ import { part } from "./generated/election.ts";
 import type { ProgramDescription } from "./program.ts";
 
 /** What a ballot's cell says instead of a candidate's name. `blank` stands for a ballot without any choice. */
-export const BALLOT_MARKS: Readonly<Record<"other" | "blank" | "equal", string>> = part.MARKS;
+export const BALLOT_MARKS: Readonly<Record<"other" | "blank" | "equal" | "skipped", string>> = part.MARKS;
 
 /** Whether a program is a version of `stv` that is told its candidates. */
 export function takesCandidates({ name, options }: Pick<ProgramDescription, "name" | "options">): boolean {

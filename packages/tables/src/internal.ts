@@ -15,8 +15,17 @@ export { LEFT_OUT_REASONS } from "./left-out.ts";
 export { createValueCounter, type ValueCounts } from "./mapping/count-values.ts";
 export { groupByReason, type LeftOutRows } from "./mapping/left-out-rows.ts";
 export { restoreFilter } from "./mapping/private-filters.ts";
+export {
+  type ColumnUse,
+  classifyColumn,
+  type OtherText,
+  type Question,
+  withConfirmed,
+  withExemptId,
+  withSpelling,
+} from "./mapping/questions.ts";
 export { type MappingReview, type MappingView, type ReviewedColumn, reviewMapping } from "./mapping/review.ts";
-export { describeColumnChanges } from "./mapping/roles.ts";
+export { describeColumnChanges, ignoreRest, matchHeading, respell } from "./mapping/roles.ts";
 export { createRowFilter, toRowFilter } from "./mapping/row-filter.ts";
 export { checkSavedAnswers } from "./mapping/saved-answers.ts";
 export type { LineFilter, RowFilter, RowFilters, TableMapping } from "./mapping/types.ts";

@@ -7,6 +7,7 @@ import {
   totalLineAsData,
 } from "@quorate/programs/internal";
 import { prepareBallots } from "./ballots/prepare-ballots.ts";
+import { findHeadingDoubt } from "./ballots/propose-ballots.ts";
 import { type ColumnChoice, findColumn, sentColumns } from "./columns.ts";
 import { wantedShape } from "./internal/columns/choose-columns.ts";
 import { markCurrencies } from "./internal/columns/currency-groups.ts";
@@ -22,7 +23,8 @@ import { findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/
 import { listFilteredRows } from "./mapping/left-out-rows.ts";
 import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
-import { listDeciding, listRoles, requireDistinctFilters, respell } from "./mapping/roles.ts";
+import { listAssumptions, listGuesses, listUnstatedFilters } from "./mapping/questions.ts";
+import { listDeciding, requireDistinctFilters, respell } from "./mapping/roles.ts";
 import { createRowFilter, listCells, toRowFilter } from "./mapping/row-filter.ts";
 import { selectRows } from "./mapping/select-rows.ts";
 import type { RowFilters, TableMapping } from "./mapping/types.ts";
@@ -76,7 +78,8 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
 
     const total = findFinalTotal(cells, input.mapping);
     requireStatedEnd(input.mapping, total);
-    return { ...prepared, input: { ...input, total } };
+    const questions = [...input.questions, ...(mapping === undefined ? [] : listUnstatedFilters(mapping))];
+    return { ...prepared, input: { ...input, total, questions } };
   } catch (error) {
     throw error instanceof TableProblem ? unusable(options.name, error.message) : error;
   }
@@ -120,26 +123,21 @@ function applyProposal(cells: Cells, program: TableProgram, options: PrepareOpti
   const needed = neededColumns(program, settings);
   requireChoices(cells, given, needed, program, options.name);
 
-  const { mapping, doubt } = proposeMapping(
-    cells,
-    needed,
-    given,
-    readFilters(cells, options),
-    listCandidates(program, options),
-  );
+  const candidates = listCandidates(program, options);
+  const misplaced = candidates && options.header === undefined ? findHeadingDoubt(cells, candidates) : undefined;
+  if (misplaced !== undefined) return { choice: {}, doubts: [misplaced] };
+
+  const { mapping, doubt } = proposeMapping(cells, needed, given, readFilters(cells, options), candidates);
   if (doubt !== undefined) return { choice: mapping.columns, doubts: [doubt] };
 
   const { input, ...prepared } = applyMapping(cells, program, mapping, options);
   if (input === undefined) return prepared;
 
-  const chosen = listRoles({ version: 1, columns: given }, cells.columns).map(({ column }) => column);
-  const { used, unused } = input.report;
-  const guessed = used.filter(
-    ({ column, as }) => column.toLowerCase() !== as.toLowerCase() && !chosen.includes(column),
-  );
-  const ignored = mapping.ignore.filter((column) => unused.includes(column));
-  const unconfirmed = guessed.length + ignored.length === 0 ? undefined : { guessed, ignored };
-  return { ...prepared, input: { ...input, unconfirmed } };
+  // A column that a setting names is sent, although no role has it.
+  const ignore = mapping.ignore.filter((column) => input.report.unused.includes(column));
+  const assumed = listAssumptions(cells, { ...mapping, ignore }, needed, candidates);
+  const questions = [...listGuesses(cells, mapping, needed, given), ...assumed, ...input.questions];
+  return { ...prepared, input: { ...input, questions } };
 }
 
 function applyMapping(
@@ -149,8 +147,11 @@ function applyMapping(
   options: PrepareOptions,
 ): PreparedTable {
   if (takesCandidates(program)) return prepareBallots(original, program, given, options);
-  if (given.time !== undefined)
-    throw new TableProblem('the mapping has "time", which only stv with the setting "candidates" reads; remove it');
+
+  const { time, spellings, exemptIds, ranking: { separator } = {} } = given;
+  const [odd] = Object.entries({ time, spellings, exemptIds, separator }).find(([, value]) => value) ?? [];
+  if (odd !== undefined)
+    throw new TableProblem(`the mapping has "${odd}", which only stv with the setting "candidates" reads; remove it`);
 
   const { name: file, settings = {} } = options;
   requireDistinctFilters(given, original.columns);
@@ -197,6 +198,7 @@ function applyMapping(
       bytes: isCopy ? writeCopy(markCurrencies(program, used, values), values) : original.bytes,
       isCopy,
       isReadable,
+      questions: [],
       ...(isPlain && !isReadable && { isMisread: true }),
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
       report: {

@@ -3,6 +3,7 @@ import type { Answers } from "./answers.ts";
 import type { ColumnChoice } from "./columns.ts";
 import type { FinalTotal } from "./mapping/final-total.ts";
 import type { LeftOutRows } from "./mapping/left-out-rows.ts";
+import type { OtherText, Question, SharedId } from "./mapping/questions.ts";
 import type { LineFilter, TableMapping } from "./mapping/types.ts";
 import type { TableReport } from "./report.ts";
 import type { TableDoubt } from "./types.ts";
@@ -40,8 +41,8 @@ export type PreparedTable = {
     readonly report: TableReport;
     /** The mapping that was given, or else proposed. */
     readonly mapping: TableMapping;
-    /** What a proposal guessed and ignored. Undefined if there is nothing to confirm. Never pass over it in silence. */
-    readonly unconfirmed?: { readonly guessed: TableReport["used"]; readonly ignored: readonly string[] } | undefined;
+    /** What someone has to answer before a preview or a job. Until then, the rest is only one possible reading. */
+    readonly questions: readonly Question[];
     /** Whether the program would read the file itself in the same way. */
     readonly isReadable: boolean;
     /** The file is plain CSV with the program's headings, but the program would find other columns or cells in it. */
@@ -65,10 +66,18 @@ export type BallotReport = {
   readonly otherLines: readonly number[];
   /** The lines that are empty in the column of voters. */
   readonly anonymousLines: readonly number[];
-  /** The candidates on no ballot, and the commonest other text. Voters wrote it, so only the organizer may see it. */
-  readonly misspelling?:
-    | { readonly unranked: readonly string[]; readonly text: string; readonly count: number }
-    | undefined;
+  /** The first ballots in the file's order, as the program gets them. */
+  readonly firstRows: readonly (readonly string[])[];
+  /** How many lines name each candidate before any other, the commonest first. */
+  readonly firstChoices: readonly { readonly name: string; readonly count: number }[];
+  /** The commonest first. Voters wrote them, so only the organizer may see them. */
+  readonly otherTexts: readonly OtherText[];
+  /** Set if most rows have one ID that isn't exempt. */
+  readonly sharedId?: SharedId | undefined;
+  /** How many rows have an exempt ID. */
+  readonly exemptRows: number;
+  /** The mapping's other spellings and exempt IDs that change no ballot. */
+  readonly idleRules: readonly string[];
   readonly isWeighted: boolean;
   /** A line above the heading has a candidate or a rank, as a misplaced ballot would. */
   readonly hasBallotInTitle: boolean;

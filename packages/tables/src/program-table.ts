@@ -23,12 +23,12 @@ export function readProgramHeading(bytes: Uint8Array): ProgramHeading | undefine
 }
 
 /** The trimmed cells that a ready program reads, with the heading first. Empty if it can't split the bytes. */
-export function readProgramRows(bytes: Uint8Array): readonly (readonly string[])[] {
+export function readProgramRows(
+  bytes: Uint8Array,
+  limit: number = Number.POSITIVE_INFINITY,
+): readonly (readonly string[])[] {
   const rows: (readonly string[])[] = [];
-  const delimiter = splitLines(bytes, ({ cells }) => {
-    rows.push(cells.map((cell) => cell.trim()));
-    return false;
-  });
+  const delimiter = splitLines(bytes, ({ cells }) => rows.push(cells.map((cell) => cell.trim())) >= limit);
   return delimiter === undefined ? [] : rows;
 }
 

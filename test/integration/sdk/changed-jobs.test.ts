@@ -186,7 +186,7 @@ async function loadPlainExample(program: Program): Promise<Package> {
   const { file, text, options: settings } = program.example;
   const cells = await readCells(utf8(text), { expected: expectTable(program, settings) });
   const { input } = prepareTable(cells, program, { settings, alwaysCopy: true });
-  const isPlain = input === undefined || (input.unconfirmed === undefined && input.ballots === undefined);
+  const isPlain = input === undefined || (input.questions.length === 0 && input.ballots === undefined);
   return isPlain ? pkg : { ...pkg, files: new Map(pkg.files).set(file, input.bytes) };
 }
 

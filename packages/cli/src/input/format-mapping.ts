@@ -12,6 +12,10 @@ export type Screen = {
   readonly notes: readonly string[];
   /** The roles that can be typed. */
   readonly help: readonly string[];
+  /** What the table says if it's read so. */
+  readonly meaning?: readonly string[] | undefined;
+  /** The next question that has to be answered. */
+  readonly question?: string | undefined;
   /** Why it can't be accepted. */
   readonly problem?: string | undefined;
 };
@@ -25,7 +29,7 @@ const MAX_LINES = 5;
 
 /** A wide table scrolls out of view, so what counts comes last, right above the prompt. */
 export function formatScreen(screen: Screen, width: number): string {
-  const { file, columns, notes, help } = screen;
+  const { file, columns, notes, help, meaning = [] } = screen;
   const names = padAll(["Column", ...columns.map(({ name }) => shorten(name, MAX_NAME))]);
   const roles = padAll(["Role", ...columns.map((column) => shorten(formatRole(column), MAX_ROLE))]);
   const [heading = "", ...lines] = [undefined, ...columns].map((column, n) => {
@@ -46,6 +50,9 @@ export function formatScreen(screen: Screen, width: number): string {
     ],
     notes,
     used.length === 0 ? [] : [heading, ...used],
+    meaning.map((line) =>
+      line.startsWith(" ") && line.length > width - 2 ? `${line.slice(0, width - 3).toWellFormed()}…` : line,
+    ),
     formatRows(screen),
   ];
   return paragraphs

@@ -11,6 +11,8 @@ export type MappingEditor<M> = {
   setRole(mapping: M, column: ReviewedColumn, role: string): M | undefined;
   setFilter(mapping: M, column: ReviewedColumn, keep: readonly string[] | undefined): M;
   exclude?(mapping: M, column: ReviewedColumn, values: readonly string[]): M;
+  /** Takes what was typed as the answer to the screen's question. */
+  answer?(mapping: M, typed: string): M | undefined;
   setOption?(mapping: M, name: string, value: string): M | undefined;
 };
 
@@ -23,19 +25,29 @@ export async function confirmOnScreen<M>(
   proposal: M,
 ): Promise<M> {
   const ask = (prompt: string) => askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
-  const show = async (mapping: M): Promise<{ readonly mapping: M; readonly screen: Screen }> => {
+  const show = async (mapping: M, isAnswer = false): Promise<{ readonly mapping: M; readonly screen: Screen }> => {
     const screen = await editor.show(mapping);
-    output.step(formatScreen(screen, process.stderr.columns || 100));
-    if (screen.problem !== undefined) output.warn(screen.problem);
+    const { problem, question } = screen;
+    // The whole screen would push a series of questions out of view.
+    if (!isAnswer || question === undefined) output.step(formatScreen(screen, process.stderr.columns || 100));
+    if (problem !== undefined) output.warn(problem);
+    else if (question !== undefined) output.step(question);
     return { mapping, screen };
   };
 
   let shown = await show(proposal);
   for (;;) {
     const { mapping, screen } = shown;
-    const canAccept = screen.problem === undefined;
-    const typed = (await ask(canAccept ? "Press Enter to accept, or type a change: " : "Type a change: ")).trim();
+    const isAsking = screen.problem === undefined && screen.question !== undefined;
+    const canAccept = screen.problem === undefined && !isAsking;
+    const typed = (await ask(getPrompt(canAccept, isAsking))).trim();
     if (canAccept && (typed === "" || isAffirmative(typed))) return mapping;
+
+    const answered = isAsking ? editor.answer?.(mapping, typed) : undefined;
+    if (answered !== undefined) {
+      shown = await show(answered, true);
+      continue;
+    }
 
     const listed = findColumn(screen, typed);
     if (listed !== undefined) {
@@ -45,7 +57,8 @@ export async function confirmOnScreen<M>(
 
     try {
       const changed = applyChange(editor, mapping, screen, typed);
-      if (changed === undefined) output.warn("Type a column's number, =, and one of the roles above. Ctrl-C stops.");
+      const usage = isAsking ? screen.question : "Type a column's number, =, and one of the roles above.";
+      if (changed === undefined) output.warn(`${usage} Ctrl-C stops.`);
       else shown = await show(changed);
     } catch (error) {
       if (!isQuorateError(error) || !error.code.startsWith("USAGE_")) throw error;
@@ -54,8 +67,13 @@ export async function confirmOnScreen<M>(
   }
 }
 
+function getPrompt(canAccept: boolean, isAsking: boolean): string {
+  if (isAsking) return "Type an answer or a change: ";
+  return canAccept ? "Press Enter to accept, or type a change: " : "Type a change: ";
+}
+
 function applyChange<M>(editor: MappingEditor<M>, mapping: M, screen: Screen, typed: string): M | undefined {
-  const [, target = "", change = ""] = /^(.+?)\s*=\s*(.*)$/.exec(typed) ?? [];
+  const [, target = "", change = ""] = /^(".+"|.+?)\s*=\s*(.*)$/.exec(typed) ?? [];
   const withOption = editor.setOption?.(mapping, target, change);
   const column = findColumn(screen, target);
   if (withOption !== undefined || column === undefined) return withOption;

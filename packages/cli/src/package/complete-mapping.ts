@@ -6,41 +6,54 @@ import type { Context } from "../framework/context.ts";
 
 const MAX_LISTED = 20;
 
-/** Asks about whatever an accepted mapping doesn't state yet. */
-export async function completeMapping(
-  { output, signal }: Pick<Context, "output" | "signal">,
+type Terminal = Pick<Context, "output" | "signal">;
+
+/**
+ * Asks whether each filter that doesn't say is public.
+ *
+ * @param wasSaved It may have been announced, so Enter doesn't make it private.
+ */
+export async function completeFilters(
+  terminal: Terminal,
   review: MappingReview,
-  { proposal, accepted }: Readonly<Record<"proposal" | "accepted", TableMapping>>,
+  accepted: TableMapping,
+  wasSaved: boolean,
 ): Promise<TableMapping> {
-  const confirm = async (question: string, otherwise = false): Promise<boolean> => {
-    const prompt = `${question} ${otherwise ? "[Y/n]" : "[y/N]"} `;
-    const answer = await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
-    return answer.trim() === "" ? otherwise : isAffirmative(answer);
-  };
-
-  const given = review.view(proposal).columns.filter(({ filter }) => filter !== undefined);
-  const { columns, totalLine } = review.view(accepted);
   let mapping = accepted;
-
-  for (const { name, filter, isPrivate } of columns) {
+  for (const { name, filter } of review.view(accepted).columns) {
     if (filter === undefined || filter.public !== undefined) continue;
 
-    output.step(
+    terminal.output.step(
       `The filter on ${quote(name)} can be public or private. Keep it private if its values identify people.\n` +
         `  public:  You can announce it. ${describeSent(filter)}\n` +
         "  private: The job only has line numbers. If it leaves out rows, the certificate's verdict will be amber. " +
         "It won't match a rules hash that already covers this filter.",
     );
-
-    // One from --where or a saved mapping may have been announced, so Enter keeps it public.
-    const wasPublic = !isPrivate && given.some((column) => column.name === name);
-    mapping = review.setPublic(mapping, name, await confirm("Make it public?", wasPublic));
+    mapping = review.setPublic(mapping, name, await confirm(terminal, "Make it public?", wasSaved));
   }
+  return mapping;
+}
 
+/** Asks whether a final total is usual. */
+export async function completeTotal(
+  terminal: Terminal,
+  review: MappingReview,
+  mapping: TableMapping,
+): Promise<TableMapping> {
+  const { totalLine } = review.view(mapping);
   if (totalLine === undefined || mapping.endsWithTotal !== undefined) return mapping;
 
-  output.step(`Line ${totalLine} is left out as a total. If the mapping says so, you can announce that.`);
-  return (await confirm("Does this table always end in a total?")) ? { ...mapping, endsWithTotal: true } : mapping;
+  terminal.output.step(`Line ${totalLine} is left out as a total. If the mapping says so, you can announce that.`);
+  const isUsual = await confirm(terminal, "Does this table always end in a total?");
+  return isUsual ? { ...mapping, endsWithTotal: true } : mapping;
+}
+
+async function confirm({ signal }: Terminal, question: string, needsAnswer = false): Promise<boolean> {
+  const prompt = `${question} ${needsAnswer ? "[y/n]" : "[y/N]"} `;
+  for (;;) {
+    const answer = await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
+    if (answer.trim() !== "" || !needsAnswer) return isAffirmative(answer);
+  }
 }
 
 /** Says what a filter sends, once the mapping states whether it's public. */

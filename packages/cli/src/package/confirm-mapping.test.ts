@@ -60,7 +60,7 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
   const [, mapping] = /--mapping '?([^'\n]+)/.exec(getLog()) ?? [];
   assert.equal((await read())?.rows, 2);
   assert.equal((await read({ mapping, yes: true }))?.rows, 2);
-  assert.deepEqual((await read({ where: ["Status=Paid"], yes: true }))?.unconfirmed?.ignored, ["Net"]);
+  await assert.rejects(read({ where: ["Status=Paid"], yes: true }), /"Net" isn't used, but has numbers/);
   assert.match(getLog(), /You confirmed another reading/);
 
   // One job's filter changes neither the default nor the file that scripts pass.

@@ -69,7 +69,7 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
  *
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
- * @param hooks - Without prompts, an ambiguous table is an error, and a guessed mapping a warning.
+ * @param hooks - Without prompts, an ambiguous table or a guessed mapping is an error.
  * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
  */
 export async function loadPackage(

@@ -15,9 +15,6 @@ import type { ProgramOptions } from "./load-package.ts";
 
 type SavedMapping = { readonly path: string; readonly mapping: TableMapping };
 
-/** How a table was read, with the columns whose filters its job keeps private. */
-type Reading = FileReport & { readonly withheld?: readonly string[] | undefined };
-
 const linesSchema = z.object({ version: z.literal(1), keep: z.array(z.int()), skip: z.array(z.int()) });
 
 /** @param key Sorted headings for the mapping that is reused, or else the mapping itself. */
@@ -49,7 +46,7 @@ export function saveLineAnswers(home: string, { file, keptLines, leftOut }: File
 export function findOtherReading(
   home: string,
   program: string,
-  table: Reading,
+  table: FileReport,
   options: ProgramOptions,
 ): string | undefined {
   const lines = listOtherLineAnswers(home, table);
@@ -65,23 +62,20 @@ export function findOtherReading(
   );
 }
 
-function findOtherMapping(home: string, program: string, table: Reading, options: ProgramOptions): string | undefined {
-  const { mapping, used, withheld = [] } = table;
+function findOtherMapping(
+  home: string,
+  program: string,
+  table: FileReport,
+  options: ProgramOptions,
+): string | undefined {
+  const { mapping, used } = table;
   if (mapping === undefined || options.mapping !== undefined) return undefined;
-
-  // A guess mustn't send what the user has called private.
-  const isExposed = ({ where = {} }: TableMapping, column: string): boolean =>
-    mapping.where?.[column]?.public === undefined &&
-    !withheld.includes(column) &&
-    Object.entries(where).some(
-      ([name, filter]) => normalizeName(name) === normalizeName(column) && filter.public === false,
-    );
 
   const isOther = ({ mapping: saved }: SavedMapping): boolean => {
     const has = (name: keyof TableMapping): boolean => isDeepStrictEqual(fold(saved[name]), fold(mapping[name]));
     const hasRows = options.where !== undefined || (has("where") && has("unique") && has("time"));
     const hasColumns = options.column !== undefined || (has("columns") && has("ranking"));
-    return !hasRows || !hasColumns || Object.keys(mapping.where ?? {}).some((column) => isExposed(saved, column));
+    return !hasRows || !hasColumns;
   };
 
   const headings = listHeadings(
@@ -135,12 +129,12 @@ function listHeadings(
 
 /** Another file with the same headings may have another format. */
 function readRoles(path: string): TableMapping {
-  const { version, columns, ranking, unique, time, where, ignore, endsWithTotal } = readJsonFile(
+  const { encoding, delimiter, sheet, header, decimal, decimalExample, dates, hiddenRows, ...roles } = readJsonFile(
     path,
     "mapping",
     parseTableMapping,
   );
-  return { version, columns, ranking, unique, ...(time !== undefined && { time }), where, ignore, endsWithTotal };
+  return roles;
 }
 
 /** Drops letter case, and the roles that no column has. */

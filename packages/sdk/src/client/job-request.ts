@@ -84,6 +84,6 @@ export type TableReading = FileReport & {
 
 /** How each table was read. `estimateJob` tells before anything is paid. */
 export type WithTables = {
-  /** How each table was read. If one is `unconfirmed`, check its `mapping`, and pass that from then on. */
+  /** How each table was read. */
   readonly tables: readonly TableReading[];
 };

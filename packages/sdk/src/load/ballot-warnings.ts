@@ -3,11 +3,12 @@ import type { Package } from "@quorate/core";
 import { nativeFormat, type Program, takesCandidates } from "@quorate/programs/internal";
 import { createRowFilter } from "@quorate/tables/internal";
 import { quote } from "../programs/tables/describe-choices.ts";
+import { quoteText } from "../programs/tables/open-questions.ts";
 import { areBallotsSorted, canShowBallots } from "../programs/tables/sort-ballots.ts";
 import type { PreparedFile } from "../programs/tables/write-record.ts";
 import type { OptionSpelling } from "./types.ts";
 
-type Misspelling = NonNullable<NonNullable<PreparedFile["input"]["ballots"]>["misspelling"]>;
+const MAX_TEXTS = 3;
 
 /** Warns about ballots that can identify voters. */
 export function listCountWarnings(program: Program, pkg: Package, { option }: OptionSpelling): readonly string[] {
@@ -35,13 +36,6 @@ function describeWeights(option: OptionSpelling["option"]): string {
   );
 }
 
-function describeMisspelling({ unranked, text, count }: Misspelling): string {
-  return (
-    `no ballot names ${unranked.map(quote).join(" or ")}, but ${count === 1 ? "1 names" : `${count} name`} ${quote(text)}, who isn't a candidate. ` +
-    "If a candidate is misspelled, their votes are lost, and the wrong person can win. Check the candidates before you pay."
-  );
-}
-
 /** Warns about the ballots of a count with `candidates` that may point to a mistake of the organizer's. */
 export function listBallotWarnings(file: string, { input }: PreparedFile): readonly string[] {
   const { ballots, mapping, filtered = [] } = input;
@@ -61,17 +55,30 @@ export function listBallotWarnings(file: string, { input }: PreparedFile): reado
   const unforeseen = filtered.filter(isUnforeseen).flatMap(({ lines }) => lines);
 
   const countsSecondVotes = mapping.unique === undefined && mapping.ignore.length > 0;
+  const hasNoValidBallot = ballots.firstChoices.every(({ count }) => count === 0);
+  const texts = ballots.otherTexts.slice(0, MAX_TEXTS).map(({ text, count }) => `${quoteText(text)} (${count})`);
+  const commonest = [...texts, ...(ballots.otherTexts.length > MAX_TEXTS ? ["…"] : [])].join(", ");
 
   return [
-    ...(ballots.misspelling === undefined ? [] : [`${file}: ${describeMisspelling(ballots.misspelling)}`]),
+    ...(hasNoValidBallot ? [`${file}: no ballot counts for a candidate. ${explainInvalid(input)}`] : []),
     ...(countsSecondVotes
       ? [`${file}: every row counts, even a voter's second one, since no column is "unique".`]
       : []),
-    ...describe(ballots.otherLines, "other text than a candidate or a rank. The job only gets a mark in its place."),
+    ...describe(
+      ballots.otherLines,
+      `other text than a candidate or a rank: ${commonest}. The job only gets a mark in its place.`,
+    ),
     ...describe(ballots.anonymousLines, `nothing under ${quote(mapping.unique ?? "")}. Each such ballot counts.`),
     ...describe(
       unforeseen.sort((a, b) => a - b),
       "a value that the filter doesn't list. Such a ballot is left out.",
     ),
   ];
+}
+
+function explainInvalid({ ballots, report }: PreparedFile["input"]): string {
+  if (report.rows === 0) return report.leftOut.length === 0 ? "The file has none." : "All of its lines are left out.";
+  if (ballots?.otherLines.length)
+    return "They have other text, so check the candidates, the columns and the spellings.";
+  return "Each is empty in the columns that are read, or gives several candidates the same rank.";
 }

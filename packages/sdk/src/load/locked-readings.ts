@@ -10,8 +10,6 @@ export type LockedReading = {
   readonly answers: PrepareOptions;
   /** The lines that it filters out, although they pass the filters. */
   readonly unmatched: ReadonlySet<number>;
-  /** Those of the whole table. Fewer rows could make a private filter pass for a public one. */
-  readonly privateFilters: PreparedFile["input"]["privateFilters"];
   /** Takes any row whose label is only asterisks for a total. */
   readonly hasStarredTotals?: true;
   /** Sends the file itself, although the program reads it differently. */
@@ -40,7 +38,7 @@ export function listLockedReadings(reading: Reading, typed: PrepareOptions): rea
   const counted = cells.rows.filter(({ line }) => !leftOut.has(line));
   const unmatched = new Set(listInexactMatches(reading, counted).map(({ line }) => line));
 
-  const plain = { answers, unmatched, privateFilters: input.privateFilters };
+  const plain = { answers, unmatched };
   const mayDiffer = hidesColumns || hasOtherEncoding || mapping?.decimal !== undefined || unmatched.size > 0;
   const hasAsterisks = cells.rows.some((row) => row.cells.some((cell) => /^\*+$/.test(cell.trim())));
 

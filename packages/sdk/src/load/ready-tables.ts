@@ -21,6 +21,7 @@ import {
   reviewMapping,
 } from "@quorate/tables/internal";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
+import { describeQuestion, requireAnswered } from "../programs/tables/open-questions.ts";
 import { getFormatOptions } from "../programs/tables/record.ts";
 import { unlessRefused } from "../programs/tables/unless-refused.ts";
 import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../programs/tables/write-record.ts";
@@ -32,7 +33,7 @@ import { isSavedAs } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";
-import { adviseConfirming, describeGuess, listTableWarnings } from "./table-warnings.ts";
+import { adviseMapping, listTableWarnings } from "./table-warnings.ts";
 import type { FileReport, LoadContext, LoadedProgram, TableOptions } from "./types.ts";
 
 const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
@@ -109,6 +110,11 @@ export async function withPreparedTables(
     const { cells: _cells, hidesColumns: _hidesColumns, ...result } = reading;
 
     const { input, options } = result;
+    const [question] = locked === undefined ? input.questions : [];
+    if (question !== undefined && advice !== undefined)
+      throw new FatalError("USAGE_PROGRAM", `${file}: ${describeQuestion(question)} ${advice}`);
+    if (question !== undefined) requireAnswered(file, result, adviseMapping(typed, spelling));
+
     const { isCopy, report } = input;
     const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
     const own = files.has(renamed) ? name : renamed;
@@ -116,10 +122,7 @@ export async function withPreparedTables(
     const preparedFile = { file: own, original: bytes, ...result };
     read.push(preparedFile);
 
-    const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
-    const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
-    tables.push({ file, isCopy, ...report, mapping: { ...input.mapping, ...getFormatOptions(options) }, unconfirmed });
-    if (unconfirmed !== undefined) notes.push(warning);
+    tables.push({ file, isCopy, ...report, mapping: { ...input.mapping, ...getFormatOptions(options) } });
 
     added = { ...added, ...input.settings };
     notes.push(...listTableWarnings(file, result, spelling));
@@ -167,6 +170,7 @@ async function readForProgram(
     answers: { settings },
   } = asking;
   let { mapping } = asking.answers;
+  let isConfirmed = false;
 
   const saved = asking.answers.encoding === undefined ? mapping?.encoding : undefined;
   // The reader of ballots decides that itself, so that no voter can change what the job records.
@@ -186,10 +190,11 @@ async function readForProgram(
     });
     const cells = locked === undefined ? read : withoutUnmatched(read, locked);
 
-    if (confirm !== undefined && mapping === undefined) {
-      const settled = tryWithoutMapping(cells, program, given);
+    if (confirm !== undefined && !isConfirmed) {
+      const settled = tryWithoutScreen(cells, program, given);
       if (settled !== undefined) return { ...settled, options: given, cells };
       mapping = await confirm(name, reviewMapping(cells, program, given));
+      isConfirmed = true;
     }
 
     const options = { ...given, mapping };
@@ -209,7 +214,6 @@ async function readForProgram(
   return {
     input: {
       ...(copy ?? input),
-      ...(locked && { privateFilters: locked.privateFilters }),
       ...(locked?.isUncopied && { bytes, isCopy: false, isReadable: true }),
     },
     cells,
@@ -235,17 +239,20 @@ function mayUseWholeFile({ options, columns }: Program, settings: PrepareOptions
 }
 
 /** Undefined if a person has to see the mapping. That includes a refusal, which another role or a filter may resolve. */
-function tryWithoutMapping(cells: Cells, program: Program, options: PrepareOptions): PreparedTable | undefined {
+function tryWithoutScreen(cells: Cells, program: Program, options: PrepareOptions): PreparedTable | undefined {
   try {
     const prepared = prepareTable(cells, program, options);
-    const isOpen = prepared.doubts[0]?.option === "column" || prepared.input?.unconfirmed !== undefined;
+    // Only its owner can add `public` to a mapping's file.
+    const { doubts, input: { questions = [] } = {} } = prepared;
+    const isOpen =
+      doubts[0]?.option === "column" || (questions.length > 0 && !questions.some(({ kind }) => kind === "public"));
     return isOpen ? undefined : prepared;
   } catch (error) {
     const hasOwnHeadings = cells.columns.every((column) =>
       program.columns.some(({ name }) => name === column.toLowerCase()),
     );
     const isEmpty = cells.rows.length === 0 && !takesCandidates(program);
-    if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || isEmpty) throw error;
+    if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || isEmpty || options.mapping) throw error;
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 // What a script is told about a ready program's table, where nobody can be asked.
-import { describeGuessedLines } from "@quorate/tables/internal";
+import { describeGuessedLines, type PrepareOptions } from "@quorate/tables/internal";
 import type { PreparedFile } from "../programs/tables/write-record.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";
@@ -35,23 +35,11 @@ export function listTableWarnings(
   return warnings;
 }
 
-/** Names the columns that nobody confirmed. */
-export function describeGuess(file: string, { unconfirmed, mapping }: PreparedFile["input"], advice: string): string {
-  const { guessed = [], ignored = [] } = unconfirmed ?? {};
-  const roles = guessed.map(({ column, as }) => `"${column}" as ${as}`);
-  if (mapping.ranking?.layout === "ranks") roles.push("and 1 as the best rank");
-
-  return [
-    `Nobody confirmed how ${file} is read.`,
-    ...(roles.length === 0 ? [] : [`Guessed: ${roles.join(", ")}.`]),
-    ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.map((column) => `"${column}"`).join(", ")}.`]),
-    advice,
-  ].join(" ");
-}
-
-/** Says how a script gets a confirmed mapping. */
-export function adviseConfirming(spelling: OptionSpelling): string {
-  return spelling === SOURCE_SPELLING
-    ? "Check the mapping in the result's tables, and pass it as table.mapping."
-    : `Confirm it once with job preview in a terminal, and pass the saved file with ${spelling.option("mapping")}.`;
+/** Says how a script passes a mapping. */
+export function adviseMapping({ columns = {}, where = {} }: PrepareOptions, spelling: OptionSpelling): string {
+  const given = Object.entries({ columns, where }).filter(([, values]) => Object.keys(values).length > 0);
+  const instead = given.map(([name]) => spelling.option(name)).join(" and ");
+  const action =
+    spelling === SOURCE_SPELLING ? "pass it as table.mapping" : `save it as a file for ${spelling.option("mapping")}`;
+  return instead === "" ? action : `${action}, in place of ${instead}`;
 }

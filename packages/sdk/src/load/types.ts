@@ -39,7 +39,7 @@ export type ProgramSource = {
   readonly table?: TableOptions | undefined;
 };
 
-/** How to read a table. Without `mapping`, a ready program's columns are guessed, with a warning. */
+/** How to read a table. Without `mapping`, a guess that could change the result is an error that proposes one. */
 export type TableOptions = Answers & {
   /** By column, the values whose rows count, such as `{ Status: "Paid" }`. */
   readonly where?: Readonly<Record<string, string | readonly string[]>> | undefined;
@@ -55,12 +55,8 @@ export type FileReport = TableReport & {
   readonly file: string;
   /** Whether the program gets a copy instead of the file's own bytes. */
   readonly isCopy: boolean;
-  /** How a ready program's table was read. Once you have checked it, pass it as `table.mapping`. */
+  /** How a ready program's table was read. */
   readonly mapping?: TableMapping | undefined;
-  /** The columns that were guessed or ignored, if nobody confirmed the mapping. */
-  readonly unconfirmed?:
-    | { readonly guessed: TableReport["used"]; readonly ignored: readonly string[]; readonly warning: string }
-    | undefined;
 };
 
 /** A program, ready to run or request. */
@@ -92,7 +88,7 @@ export type LoadOptions = {
   readonly rehearse?: boolean | undefined;
   /** Default: an ambiguous table is an error that lists the options that resolve it. */
   readonly ask?: AskAboutTable | undefined;
-  /** Called for a ready program's table that has other headings and no mapping. Default: a warning in `notes`. */
+  /** Called for a ready program's table that leaves a question open. Default: an error that proposes a mapping. */
   readonly confirmMapping?: ConfirmMapping | undefined;
   /** Default: only the ready programs of this release. */
   readonly findProgram?: ((name: string) => Promise<Program | undefined>) | undefined;

@@ -1,22 +1,26 @@
 // Makes the input of a count that is told its candidates. Only the organizer's mistakes are errors, and never a voter's.
 import { utf8 } from "@quorate/core/internal";
-import { BALLOT_MARKS, normalizeName, splitNames } from "@quorate/programs/internal";
+import { BALLOT_MARKS, nameKey, splitNames } from "@quorate/programs/internal";
 import { listRanks, parseRankCell } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { readValues } from "../internal/program-values.ts";
 import { listFilteredRows } from "../mapping/left-out-rows.ts";
 import { listPrivateFilters } from "../mapping/private-filters.ts";
+import type { Question } from "../mapping/questions.ts";
 import { listRoles, requireDistinctFilters, requireSameColumns, respell } from "../mapping/roles.ts";
-import { filterRows, listCells } from "../mapping/row-filter.ts";
+import { filterRows } from "../mapping/row-filter.ts";
 import type { TableMapping } from "../mapping/types.ts";
 import type { PreparedTable, PrepareOptions, TableProgram } from "../prepare-types.ts";
 import type { Cells } from "../read-table.ts";
 import { createReport } from "../report.ts";
 import { requireValues } from "../select-columns.ts";
 import { writeTable } from "../write-table.ts";
-import { findMisspelling } from "./misspelled.ts";
-import { createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
-import { settleSecondVotes } from "./second-votes.ts";
+import { type Choices, createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
+import { reviewChoices } from "./review-choices.ts";
+import { createSpeller } from "./spellings.ts";
+import { readVoters } from "./voters.ts";
+
+const SHOWN_BALLOTS = 3;
 
 /**
  * Writes the ballots sorted, without IDs, and with nothing but candidates' names and marks.
@@ -39,7 +43,9 @@ export function prepareBallots(
   // A voter can enter a value that no filter foresaw. Only those that it keeps count.
   const kept = Object.entries(mapping.where ?? {}).map(([column, { keep }]) => [column, { keep }]);
   const table = filterRows(original, Object.fromEntries(kept));
-  const reader = createBallotReader(table, mapping, candidates, listRanks(program.columns));
+  const { respell: readSpelling, listIdle } = createSpeller(mapping, candidates);
+  const ranks = listRanks(program.columns);
+  const reader = createBallotReader({ table, candidates, ranks, respell: readSpelling }, mapping);
   const choice = Object.fromEntries(Object.entries(mapping.columns).filter(([, column]) => column !== ""));
 
   const weighing = choice.ballots === undefined ? [] : [{ column: choice.ballots, as: "ballots", isNumber: true }];
@@ -47,12 +53,13 @@ export function prepareBallots(
   const { notation, columns, stale, decimalExample } = readValues(table, program, weighing, options, mapping);
   if (notation.doubts.length > 0) return { choice, doubts: notation.doubts };
 
-  const all = table.rows.map((row, at) => ({
-    line: row.line,
-    weight: writeWeight(columns[0]?.[at] ?? "1", row.line),
-    choices: withoutEmptyEnd(reader.read(row)),
-  }));
-  const secondVotes = findSecondVotes(table, all, mapping, options);
+  const all = table.rows.map((row, at): Ballot => {
+    const { choices, otherTexts } = reader.read(row);
+    const weight = writeWeight(columns[0]?.[at] ?? "1", row.line);
+    return { line: row.line, weight, choices: withoutEmptyEnd(choices), otherTexts };
+  });
+  const texts = () => all.map(({ weight, choices }) => [weight, ...choices].join(";"));
+  const { secondVotes, idleIds, unreadableTimes, ...voters } = readVoters(table, texts, mapping, options.dates);
   const ballots = all.filter((_, at) => !secondVotes.has(at));
 
   const filtered = listFilteredRows(original, mapping.where);
@@ -70,11 +77,20 @@ export function prepareBallots(
   const report = createReport(original, { decimal: notation.decimal.find(Boolean) }, used);
   const isWeighted = ballots.some(({ weight }) => weight !== "1");
 
+  const { questions, ...choices } = reviewChoices(ballots, mapping, settings, reader.listed);
+  const doubts: readonly Question[] = [
+    ...questions,
+    ...(voters.sharedId === undefined ? [] : [{ kind: "sharedId", ...voters.sharedId } as const]),
+    ...(unreadableTimes === 0 ? [] : [{ kind: "times", text: mapping.time ?? "", count: unreadableTimes } as const]),
+  ];
+  const confirmed = new Set(mapping.confirmed?.map(nameKey));
+
   return {
     choice,
     doubts: [],
     input: {
       bytes: writeBallots(ballots, isWeighted),
+      questions: doubts.filter((doubt) => !("text" in doubt && confirmed.has(nameKey(doubt.text)))),
       isCopy: true,
       isReadable: false,
       settings: {},
@@ -90,8 +106,10 @@ export function prepareBallots(
       privateFilters: listPrivateFilters(original, given),
       ballots: {
         otherLines: ballots.filter(({ choices }) => choices.includes(BALLOT_MARKS.other)).map(({ line }) => line),
-        anonymousLines: listAnonymousLines(table, mapping.unique),
-        misspelling: findMisspelling(table, mapping, settings, ballots),
+        ...voters,
+        ...choices,
+        firstRows: listRows(ballots.slice(0, SHOWN_BALLOTS), isWeighted),
+        idleRules: [...listIdle(), ...idleIds],
         isWeighted,
         hasBallotInTitle: hasBallotInTitle(original, mapping, candidates),
       },
@@ -99,7 +117,7 @@ export function prepareBallots(
   };
 }
 
-type Ballot = { readonly line: number; readonly weight: string; readonly choices: readonly string[] };
+type Ballot = Choices & { readonly line: number; readonly weight: string };
 
 /** @throws TableProblem if a BLT file has other rules than the settings, which are the ones that readers are told. */
 function requireAnnouncedBlt({ source: { blt } }: Cells, settings: Readonly<Record<string, string>>): void {
@@ -123,44 +141,30 @@ function writeWeight(value: string, line: number): string {
   return fraction === "" ? whole : `${whole}.${fraction}${fraction.length === 3 ? "0" : ""}`;
 }
 
-function findSecondVotes(
-  table: Cells,
-  ballots: readonly Ballot[],
-  { unique, time, dates }: TableMapping,
-  options: PrepareOptions,
-): ReadonlyMap<number, string> {
-  if (unique === undefined) {
-    if (time === undefined) return new Map();
-    throw new TableProblem(`"${time}" only settles second votes; also choose the column that identifies voters`);
-  }
-
-  const texts = ballots.map(({ weight, choices }) => [weight, ...choices].join(";"));
-  const times = time === undefined ? undefined : listCells(table, time);
-  return settleSecondVotes(listCells(table, unique), texts, times, options.dates ?? dates);
-}
-
-function writeBallots(ballots: readonly Ballot[], isWeighted: boolean): Uint8Array {
+/** The heading, and a row for each ballot. */
+function listRows(ballots: readonly Ballot[], isWeighted: boolean): readonly (readonly string[])[] {
   const width = ballots.reduce((most, { choices }) => Math.max(most, choices.length), 1);
   const ranks = Array.from({ length: width }, (_, n) => String(n + 1));
 
-  const lines = ballots.map(({ weight, choices }) => {
+  const rows = ballots.map(({ weight, choices }) => {
     // An empty line wouldn't be counted as a ballot.
     const cells = ranks.map((_, n) => choices[n] ?? (n === 0 ? BALLOT_MARKS.blank : ""));
-    return writeTable([isWeighted ? [...cells, weight] : cells]).slice(0, -1);
+    return isWeighted ? [...cells, weight] : cells;
   });
-  const heading = [...ranks, ...(isWeighted ? ["ballots"] : [])].join();
-  return utf8(`${[heading, ...lines.sort()].join("\n")}\n`);
+  return [isWeighted ? [...ranks, "ballots"] : ranks, ...rows];
 }
 
-function listAnonymousLines(table: Cells, unique: string | undefined): readonly number[] {
-  const ids = unique === undefined ? [] : listCells(table, unique);
-  return table.rows.filter((_, at) => ids[at] !== undefined && normalizeName(ids[at]) === "").map(({ line }) => line);
+function writeBallots(ballots: readonly Ballot[], isWeighted: boolean): Uint8Array {
+  const [heading, ...lines] = listRows(ballots, isWeighted).map((cells) => writeTable([cells]).slice(0, -1));
+  return utf8(`${[heading, ...lines.sort()].join("\n")}\n`);
 }
 
 function hasBallotInTitle({ source }: Cells, { ranking }: TableMapping, candidates: readonly string[]): boolean {
   const isGrid = ranking !== undefined && ranking.layout !== "list";
   const titles = source.titles.filter((title) => !source.names.includes(title.trim()));
   return titles.some((title) =>
-    isGrid ? parseRankCell(title.trim()) !== undefined : findCandidate(candidates, ...title.split(";")) !== undefined,
+    isGrid
+      ? parseRankCell(title.trim()) !== undefined
+      : findCandidate(candidates, ...title.split(ranking?.separator ?? ";")) !== undefined,
   );
 }

@@ -7,7 +7,7 @@ type Times = readonly (Time | undefined)[];
 
 /** The most by which two zones differ. */
 const MAX_ZONE_GAP_MS = 26 * 3_600_000;
-const DAY_AND_TIME = /^(.+?)(?:T|,? )(\d{1,2}[:.]\d{2}(?:[:.]\d{2})?)([.,]\d+)? ?([ap]\.?m\.?)? ?(.*)$/i;
+const DAY_AND_TIME = /^(.+?)(?:T|,? )(\d{1,2}[:.]\d{2}(?:[:.]\d{2})?)([.,]\d+)? ?([ap]\.? ?m\.?)? ?(.*)$/i;
 const SHORT_YEAR = /(?<=^\d{1,2}[./]\d{1,2}[./])\d\d(?!\d)/;
 const ZONE = /^(Z|[A-Z]{2,5})?(?:([+-])(\d{1,2}):?(\d{2})?)?$/;
 
@@ -19,6 +19,11 @@ const ZONE = /^(Z|[A-Z]{2,5})?(?:([+-])(\d{1,2}):?(\d{2})?)?$/;
 export function findLatest(cells: readonly string[], stated: DateOrder | undefined): readonly boolean[] {
   const readings = readTimes(cells, stated).map(markLatest);
   return cells.map((_, at) => readings.some((marks) => marks[at]));
+}
+
+/** Whether a cell is a time in either order of dates. */
+export function isReadableTime(cell: string): boolean {
+  return (readTime(cell, "dmy") ?? readTime(cell, "mdy")) !== undefined;
 }
 
 /** An unreadable time could be the latest. So could a close one in another zone, since a name such as CST has several meanings. */
@@ -54,7 +59,7 @@ function readTime(cell: string, order: DateOrder): Time | undefined {
   const text = cell.replace(/\s+/g, " ").replace(SHORT_YEAR, "20$&");
   const [, day = text, clock = "0:00", fraction = "", half = "", zone = ""] = DAY_AND_TIME.exec(text) ?? [];
   const [found, name = "", sign, hours = "0", minutes = "0"] = ZONE.exec(zone) ?? [];
-  const local = dateReadings(`${day} ${clock} ${half}`)[order];
+  const local = dateReadings(`${day} ${clock} ${half.replace(" ", "")}`)[order];
   if (found === undefined || local === undefined) return undefined;
 
   const offsetMs = Number(`${sign ?? ""}1`) * (Number(hours) * 60 + Number(minutes)) * 60_000;

@@ -1,5 +1,6 @@
 import type { ProgramColumn } from "@quorate/programs/internal";
-import { proposeByHeadings } from "../ballots/propose-ballots.ts";
+import { type ProposedBallots, proposeBallots } from "../ballots/propose-ballots.ts";
+import { proposeVoters } from "../ballots/voters.ts";
 import type { ColumnChoice } from "../columns.ts";
 import { chooseColumns } from "../internal/columns/choose-columns.ts";
 import { findFullName, parseJoined } from "../internal/columns/full-names.ts";
@@ -26,29 +27,30 @@ export function proposeMapping(
   where: RowFilters | undefined,
   candidates: readonly string[] | undefined,
 ): Proposal {
-  const complete = (found: Pick<TableMapping, "columns" | "ranking">): TableMapping =>
-    ignoreRest({ version: 1, ...found, where }, table.columns);
+  const complete = (found: ProposedBallots): TableMapping => {
+    const mapping = ignoreRest({ version: 1, ...found, where }, table.columns);
+    return candidates ? ignoreRest({ ...mapping, ...proposeVoters(table, mapping.ignore) }, table.columns) : mapping;
+  };
 
-  const byHeadings = candidates && proposeByHeadings(table, candidates, given);
-  if (byHeadings !== undefined) return { mapping: complete(byHeadings) };
+  const proposed = candidates && proposeBallots(table, candidates, given);
+  if (proposed !== undefined) return { mapping: complete(proposed) };
 
   const ranks = listRanks(needed);
   const first = given["1"];
   const mayBeRanking =
     ranks.length > 0 && (first === undefined || (isRankedColumn(first) && !table.columns.includes(first)));
-  const ballots = mayBeRanking ? (findRankedList(table) ?? findRankingGrid(table, given)) : undefined;
+  const ranking = mayBeRanking ? (findRankedList(table) ?? findRankingGrid(table, given)) : undefined;
 
-  if (ballots === undefined) {
+  if (ranking === undefined) {
     const chosen = { ...findFullName(table, needed, given), ...given };
     const joined = Object.values(chosen).flatMap((name) => parseJoined(table.columns, name) ?? []);
     const { choice, doubt } = chooseColumns(needed, table, chosen, joined);
     return { mapping: complete({ columns: choice }), doubt };
   }
 
-  const { ranking } = ballots;
   const withoutRanks = { ...given, ...Object.fromEntries(ranks.map((rank) => [rank, ""])) };
   const { choice, doubt } = chooseColumns(needed, table, withoutRanks, ranking.columns);
   const overrides = Object.entries(given).filter(([own, name]) => ranks.includes(own) && name !== `ranked ${own}`);
   const columns = { ...Object.fromEntries(overrides), ...choice };
-  return { mapping: complete({ columns, ranking }), doubt: ballots.doubt ?? doubt };
+  return { mapping: complete({ columns, ranking }), doubt };
 }

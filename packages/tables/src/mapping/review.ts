@@ -1,23 +1,28 @@
 import { isQuorateError } from "@quorate/core";
-import { type ProgramColumn, takesCandidates } from "@quorate/programs/internal";
+import type { ProgramColumn } from "@quorate/programs/internal";
+import { proposeList } from "../ballots/propose-ballots.ts";
 import type { ColumnChoice } from "../columns.ts";
 import { splitWords } from "../internal/cells/cell-shapes.ts";
-import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
+import { listRanks } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
 import { listCandidates, neededColumns, prepareTable, readFilters } from "../prepare-table.ts";
-import type { PrepareOptions, TableProgram } from "../prepare-types.ts";
+import type { BallotReport, PreparedTable, PrepareOptions, TableProgram } from "../prepare-types.ts";
+import { readProgramRows } from "../program-table.ts";
 import type { Cells } from "../read-table.ts";
-import type { LeftOut, TableDoubt } from "../types.ts";
+import type { TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
 import { setFilter, setPublic } from "./edit-filters.ts";
 import { findFinalTotal, withoutStatedTotal } from "./final-total.ts";
 import { groupByReason, type LeftOutRows, listFilteredRows } from "./left-out-rows.ts";
-import { isPrivateColumn, listOtherValues } from "./private-filters.ts";
+import { listOtherValues } from "./private-filters.ts";
 import { proposeMapping } from "./propose.ts";
+import { listAssumptions, type Question } from "./questions.ts";
 import { assignRole, ignoreRest, LAYOUTS, listRoles, respell } from "./roles.ts";
 import { listCells } from "./row-filter.ts";
 import type { RowFilter, RowFilters, TableMapping } from "./types.ts";
+
+const SHOWN_ROWS = 3;
 
 /** A column on the screen that confirms a mapping. It holds the table's values, so don't log it. */
 export type ReviewedColumn = ValueCounts & {
@@ -28,7 +33,7 @@ export type ReviewedColumn = ValueCounts & {
   readonly keep?: readonly string[] | undefined;
   /** Its whole filter, as the mapping has it. */
   readonly filter?: RowFilter | undefined;
-  /** A job names lines instead of its filter's values. That's a guess, unless the filter has `public`. */
+  /** A job would name lines instead of its filter's values. */
   readonly isPrivate?: boolean | undefined;
 };
 
@@ -45,6 +50,11 @@ export type MappingView = {
   readonly leftOut: readonly LeftOutRows[];
   /** The last line, if it's left out as a total and adds up. A mapping can state that with `endsWithTotal`. */
   readonly totalLine?: number | undefined;
+  /** It can't be accepted while one is open. A screen remembers the answers to `unused` and `direction`. */
+  readonly questions: readonly Question[];
+  /** The program's heading, and the first rows as it gets them. Empty if there is a problem, or a doubt. */
+  readonly firstRows: readonly (readonly string[])[];
+  readonly ballots?: BallotReport | undefined;
   /** Why the mapping can't be accepted. */
   readonly problem?: string | undefined;
 };
@@ -52,6 +62,7 @@ export type MappingView = {
 /** Lets a front end show and edit the mapping of one table. */
 export type MappingReview = {
   readonly headings: readonly string[];
+  /** The mapping that was given, or else a guess. */
   readonly proposal: TableMapping;
   view(mapping: TableMapping): MappingView;
   /** @param role One of the view's `roles`. */
@@ -74,43 +85,42 @@ export type MappingReview = {
 export function reviewMapping(cells: Cells, program: TableProgram, options: PrepareOptions = {}): MappingReview {
   const names = cells.columns;
   const needed = neededColumns(program, options.settings ?? {});
-  const isElection = takesCandidates(program);
+  const candidates = listCandidates(program, options);
+  const isElection = candidates !== undefined;
   const counts = names.map((name) => {
     const counter = createValueCounter();
     for (const cell of listCells(cells, name)) counter.see(cell);
     return { name, ...counter.end() };
   });
 
-  const tryMapping = (
-    mapping: TableMapping,
-  ): { readonly lines?: readonly LeftOut[] | undefined; readonly problem?: string } => {
+  const tryMapping = (mapping: TableMapping): Pick<PreparedTable, "input"> & Pick<MappingView, "problem"> => {
     try {
-      return { lines: prepareTable(cells, program, { ...options, mapping }).input?.report.leftOut };
+      return prepareTable(cells, program, { ...options, mapping, alwaysCopy: true });
     } catch (error) {
       if (!isQuorateError(error)) throw error;
       return { problem: error.message };
     }
   };
 
-  const countRows = (mapping: TableMapping): Pick<MappingView, "rows" | "counted" | "leftOut" | "problem"> => {
+  const describeReading = (mapping: TableMapping): Omit<MappingView, "columns" | "roles" | "open"> => {
     const table = withoutStatedTotal(cells, mapping);
-    const { lines = table.source.leftOut, problem } = tryMapping(mapping);
+    const { input, problem } = tryMapping(mapping);
+    const lines = input?.report.leftOut ?? table.source.leftOut;
     const unfiltered = lines.filter(({ why }) => why !== LEFT_OUT_REASONS.filtered);
     const leftOut = [...groupByReason(unfiltered), ...listFilteredRows(table, mapping.where)];
 
     const rows = cells.rows.length + cells.source.leftOut.length;
-    return { rows, counted: leftOut.reduce((rest, { lines }) => rest - lines.length, rows), leftOut, problem };
+    const counted = leftOut.reduce((rest, { lines }) => rest - lines.length, rows);
+    const questions = [...listAssumptions(table, mapping, needed, candidates), ...(input?.questions ?? [])];
+    const firstRows = input?.ballots?.firstRows ?? (input ? readProgramRows(input.bytes, SHOWN_ROWS + 1) : []);
+    return { rows, counted, leftOut, problem, questions, firstRows, ballots: input?.ballots };
   };
 
   return {
     headings: names,
-    proposal: proposeWithoutDoubts(
-      cells,
-      needed,
-      options.columns ?? {},
-      readFilters(cells, options),
-      listCandidates(program, options),
-    ),
+    proposal:
+      options.mapping ??
+      proposeWithoutDoubts(cells, needed, options.columns ?? {}, readFilters(cells, options), candidates),
     view(given) {
       const mapping = respell(given, names);
       const roles = new Map(listRoles(mapping, names).map(({ column, role }) => [column, role]));
@@ -125,15 +135,18 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
           role: roles.get(column.name) ?? "ignore",
           keep: filters.get(column.name)?.keep,
           filter: filters.get(column.name),
-          isPrivate: isPrivateColumn(cells, mapping, column.name),
+          isPrivate: filters.get(column.name)?.public !== true,
         })),
         roles: listChoices(needed, mapping, isElection),
         open: needed.filter(isOpen),
         totalLine: total?.isSum ? total.line : undefined,
-        ...countRows(mapping),
+        ...describeReading(mapping),
       };
     },
-    setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role, isElection),
+    setRole(mapping, column, role) {
+      const changed = assignRole(respell(mapping, names), names, column, role, isElection);
+      return isElection && role === "list" ? { ...changed, ranking: proposeList(cells, column) } : changed;
+    },
     setFilter: (mapping, column, keep) => setFilter(cells, mapping, column, keep),
     setPublic: (mapping, column, isPublic) => setPublic(cells, mapping, column, isPublic),
     exclude: (mapping, column, values) =>
@@ -164,7 +177,7 @@ function pickReading({ column = "", readings }: TableDoubt): string {
   const names = readings.map(({ value }) => String(value));
   const [first = "", second] = names;
   // An optional column's last reading is "none".
-  if (isRankedColumn(first) || second === "") return first;
+  if (second === "") return first;
 
   const [named = "", other] = names.filter((name) => splitWords(name).includes(column));
   return other === undefined ? named : "";

@@ -8,7 +8,7 @@ export type RowFilter = {
   readonly skip?: readonly string[] | undefined;
   /**
    * Whether a job may show these values to providers and readers. Only then does a rules hash cover the filter.
-   * Default: a guess from the table, with a warning.
+   * A mapping has to say. A filter from `where` is private.
    */
   readonly public?: boolean | undefined;
 };
@@ -28,7 +28,7 @@ export type Ranking = {
    */
   readonly layout: "ranks" | "reversed" | "list";
   readonly columns: readonly string[];
-  /** For `list`: what stands between two names. Default: `;`. */
+  /** What stands between the names of a `list`. Default `;`. */
   readonly separator?: string | undefined;
 };
 
@@ -47,11 +47,14 @@ export type TableMapping = Omit<ReadOptions, "name" | "expected" | "keepLines" |
   readonly unique?: string | undefined;
   /** For `stv` with `candidates`: the column of times, so that a voter's latest ballot counts. It needs `unique`. */
   readonly time?: string | undefined;
-  /** For `stv`: by candidate, mark or rank, the other texts that are read as it. */
-  readonly spellings?: Readonly<Record<string, readonly string[]>> | undefined;
-  /** For `stv`: the values of `unique` that aren't one voter's, such as `anonymous`. */
+  /** For `stv`: IDs that aren't one voter's, such as `anonymous`. Every row with one of them counts. */
   readonly exemptIds?: readonly string[] | undefined;
-  /** Texts that the organizer has seen, and leaves as they are. They're no rule, and no job or link has them. */
+  /**
+   * For `stv`: the other texts that stand for a candidate, for `overvote`, for `undervote`, or in a grid for a rank.
+   * They apply to ballots' cells, and to a grid's headings.
+   */
+  readonly spellings?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** For `stv`: texts that raised a question, and stay as they're read. It's no rule, and never leaves this machine. */
   readonly confirmed?: readonly string[] | undefined;
   readonly where?: RowFilters | undefined;
   /** Whether the last line is a total, which doesn't count. A table that ends otherwise is an error. Default: detected. */

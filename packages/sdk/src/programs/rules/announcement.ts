@@ -140,7 +140,7 @@ export function hashAnnouncement(announcement: Announcement): Readonly<Record<"r
 function describeMapping(mapping: TableMapping): readonly Line[] {
   const choices = toChoices({ mapping }, []);
   const { ranking, unique, spellings = {}, exemptIds = [], ignore = [], endsWithTotal } = choices;
-  const filters = Object.entries(mapping.where ?? {}).filter(([, filter]) => filter.public !== false);
+  const filters = Object.entries(mapping.where ?? {}).filter(([, filter]) => filter.public === true);
   // The hash leaves out a role that its column's heading names.
   const { columns = {} } = normalizeChoices(choices) as Partial<TableMapping>;
 

@@ -46,7 +46,7 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
     file,
     original: input.isCopy ? NO_ORIGINAL : sha256(original).slice(2),
     choices: privateColumns.length === 0 ? choices : { ...choices, privateFilters },
-    isConfirmed: input.unconfirmed === undefined,
+    isConfirmed: input.questions.length === 0,
     rows: report.rows,
     leftOut: report.leftOut.length,
     reasons: report.leftOut.length === 0 ? undefined : reasons,
@@ -66,8 +66,6 @@ export function listReasons({
 
 /**
  * Writes a job's record. Undefined if there is nothing to say, because its data is the tables as they are.
- *
- * @param files Without any, a filter that doesn't say counts as public. Only hash such a record, and never send it.
  */
 export function encodeTableRecord(given: PrepareOptions, files: readonly PreparedFile[]): string | undefined {
   const tables = files.map(recordTable);
@@ -101,7 +99,7 @@ export function toChoices(options: PrepareOptions, withheld: readonly string[]):
   const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);
   const all: readonly (readonly [string, RowFilter])[] = mapping ? Object.entries(mapping.where ?? {}) : typed;
   const privateColumns = all
-    .filter(([column, filter]) => filter.public === false || withheld.includes(column))
+    .filter(([column, filter]) => filter.public !== true || withheld.includes(column))
     .map(([column]) => column);
 
   // A screen lists values in the order of their rows, so they're sorted.

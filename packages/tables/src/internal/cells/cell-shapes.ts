@@ -70,13 +70,6 @@ export function isMadeOfHeadingWords(text: string): boolean {
   return words.length > 0 && words.every((word) => kinds.some((kind) => kind.test(word)));
 }
 
-/** Whether a heading says that its cells stand for people: `Voter` and `Member ID` do, but `Member status` doesn't. */
-export function isPersonHeading(text: string): boolean {
-  const last = splitWords(text.replace(/\([^()]*\)\s*$/, "")).at(-1) ?? "";
-  // "Are you a member?" has a yes or no.
-  return HEADING.test(last) || (PERSON_PART.test(last) && !text.includes("?"));
-}
-
 const ORDINALS = [
   /^(?:first|erste?)$/,
   /^(?:second|zweite?)$/,
@@ -96,15 +89,28 @@ export function isChoiceWord(word: string): boolean {
   return CHOICE.test(word);
 }
 
-/** The rank that a ballot's column stands for: 2 for `2`, `Choice 2`, `2nd preference` or `Second choice`. */
+/** The rank that a ballot's column stands for: 2 for `2`, `Choice 2`, `Ward 7 2nd preference` or `Second choice`. */
 export function parseRank(heading: string): number | undefined {
   if (/^[1-9]\d{0,2}$/.test(heading)) return Number(heading);
+
   const words = heading.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
-  const ranks = words
-    .map((word) => (/^\d+$/.test(word) ? Number(word) : ORDINALS.findIndex((ordinal) => ordinal.test(word)) + 1))
-    .filter((rank) => rank > 0);
   const isChoice = words.some(isChoiceWord) || /^\d+(?:st|nd|rd|th|\.)$/i.test(heading);
+  const ordinals = listOrdinals(heading);
+  const ranks = ordinals.length > 0 ? ordinals : words.map(Number).filter((rank) => rank > 0 && Number.isFinite(rank));
   return isChoice && ranks.length === 1 ? ranks[0] : undefined;
+}
+
+function listOrdinals(heading: string): readonly number[] {
+  return splitWords(heading)
+    .map((word) => /^(\d+)(?:st|nd|rd|th)$/.exec(word)?.[1] ?? ORDINALS.findIndex((ordinal) => ordinal.test(word)) + 1)
+    .map(Number)
+    .filter((rank) => rank > 0);
+}
+
+/** Whether a heading can only mean this rank. In `Rank 1 (worst)`, other words may turn a plain number around. */
+export function isCertainRank(heading: string, rank: number): boolean {
+  const isBare = (heading.toLowerCase().match(/\p{L}+/gu) ?? []).every(isChoiceWord);
+  return parseRank(heading) === rank && (isBare || listOrdinals(heading).length > 0);
 }
 
 /** Checks whether two column names differ only in case, spaces or punctuation. */

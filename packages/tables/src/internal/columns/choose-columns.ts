@@ -241,7 +241,7 @@ function missing(name: string, columns: readonly Column[]): TableProblem {
 }
 
 /** Asks which of these columns is the program's. */
-export function columnDoubt(name: string, columns: readonly Column[], isOptional: boolean): TableDoubt {
+function columnDoubt(name: string, columns: readonly Column[], isOptional: boolean): TableDoubt {
   return {
     option: "column",
     question: /^\d+$/.test(name) ? `Which column is choice ${name}?` : `Which column is "${name}"?`,

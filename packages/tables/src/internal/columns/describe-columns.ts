@@ -21,9 +21,13 @@ const MONTH_OR_QUARTER = /^(?:19|20)\d\d[-/ ]?(?:0[1-9]|1[0-2]|Q[1-4])$/i;
 /** A number with words around it, or a duration: `100 kg`, `ca. 20`, `7:30`. Not a date or a phone number. */
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
-/** Samples each column of a table. */
-export function describeColumns({ columns, rows, source }: Cells): readonly Column[] {
-  return columns.map((name, n) => {
+/** Samples a table's columns, or only some. */
+export function describeColumns(
+  { columns, rows, source }: Cells,
+  names: readonly string[] = columns,
+): readonly Column[] {
+  return names.map((name) => {
+    const n = columns.indexOf(name);
     const cells: string[] = [];
     for (const row of rows) {
       const cell = row.cells[n]?.trim() ?? "";

@@ -2,19 +2,20 @@
 
 import type { ColumnChoice } from "../../columns.ts";
 import { listCells } from "../../mapping/row-filter.ts";
+import type { Ranking } from "../../mapping/types.ts";
 import type { Cells } from "../../read-table.ts";
 import { parseRank } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
 import type { Derived } from "./derived-columns.ts";
 import { type Column, describeColumns } from "./describe-columns.ts";
-import { type FoundRanking, toRankedColumns } from "./ranking-grid.ts";
+import { toRankedColumns } from "./ranking-grid.ts";
 
 /**
  * Finds a column of ranked lists, unless the table has another one for the first choices.
  *
  * @throws TableProblem if it has several.
  */
-export function findRankedList(table: Cells): FoundRanking | undefined {
+export function findRankedList(table: Cells): Ranking | undefined {
   const columns = describeColumns(table);
   const [ranking, other] = columns.filter(hasRankings);
   if (ranking === undefined || columns.some(({ heading }) => parseRank(heading) === 1)) return undefined;
@@ -23,7 +24,7 @@ export function findRankedList(table: Cells): FoundRanking | undefined {
     throw new TableProblem(`it has ranks for ${names}; keep the column of one question, and delete the others`);
   }
 
-  return { ranking: { layout: "list", columns: [ranking.name] } };
+  return { layout: "list", columns: [ranking.name] };
 }
 
 /**

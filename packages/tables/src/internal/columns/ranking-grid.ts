@@ -3,10 +3,8 @@ import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
 import type { Ranking } from "../../mapping/types.ts";
 import type { Cells } from "../../read-table.ts";
-import type { TableDoubt } from "../../types.ts";
 import { isChoiceWord, isPlaceholder, parseRank, splitWords } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
-import { columnDoubt } from "./choose-columns.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
 import { type Column, describeColumns, hasRepeats, isLabel } from "./describe-columns.ts";
 
@@ -19,8 +17,6 @@ type Candidate = Column & {
 /** Forms export `Question [Ada]` or `Question - Ada`. */
 const QUESTION_AND_LABEL = /^(.*?)\s*\[(.+)\]$|^(.+?) [-–] (.+)$/s;
 const NOT_A_CANDIDATE = /^(?:ballots?|count|anzahl|voter)$/i;
-const EXPLAINS_SCALE = /\d\s*(?:=|is\b|being\b|means\b|for\b)/i;
-const ONE_IS_BEST = /\b1\s*(?:=|is|being|means|for)\s*(?:the |your )?(?:best|most|top|first|fav)/i;
 const RANKED = /^ranked [1-9]\d*$/;
 
 /** Whether a name is that of a column that is derived from a grid, such as `ranked 1`. */
@@ -34,11 +30,8 @@ export function listRanks(needed: readonly ProgramColumn[]): readonly string[] {
   return Array.from({ length }, (_, n) => String(n + 1));
 }
 
-/** A proposed ranking, with a doubt if its cells could also be numbered candidates. */
-export type FoundRanking = { readonly ranking: Ranking; readonly doubt?: TableDoubt | undefined };
-
 /** @throws TableProblem if the table has several grids. */
-export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRanking | undefined {
+export function findRankingGrid(table: Cells, chosen: ColumnChoice): Ranking | undefined {
   const columns = describeColumns(table).filter(({ name }) => name !== chosen.ballots);
   const grid = findGrid(columns.map(withoutPlaceholders));
   if (grid === undefined) return undefined;
@@ -46,11 +39,7 @@ export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRankin
   const names = grid.map(({ name }) => name);
   const others = columns.filter(({ name }) => !names.includes(name));
   const missing = others.find(({ name }) => fillsGaps(table, names, name));
-  const ranking: Ranking = {
-    layout: "ranks",
-    columns: table.columns.filter((name) => names.includes(name) || name === missing?.name),
-  };
-  return { ranking, doubt: chosen["1"] === undefined && !isCertain(grid) ? gridDoubt(grid) : undefined };
+  return { layout: "ranks", columns: table.columns.filter((name) => names.includes(name) || name === missing?.name) };
 }
 
 /** Whether ballots skip ranks in a grid, and another column has exactly those. Then it's a candidate too. */
@@ -85,7 +74,7 @@ export function readGrid(table: Cells, { layout, columns }: Ranking, maxRank: nu
 }
 
 /** Names the candidate of each of a grid's columns. */
-export function listGridColumns(table: Cells, columns: readonly string[]): readonly Candidate[] {
+function listGridColumns(table: Cells, columns: readonly string[]): readonly Candidate[] {
   const all = describeColumns(table)
     .filter(({ name }) => columns.includes(name))
     .map(toCandidate);
@@ -154,7 +143,7 @@ function toCandidate(column: Column): Candidate {
 }
 
 /** Splits a form's heading. The question is empty if it has none. */
-export function splitQuestion(heading: string): Pick<Candidate, "question" | "label"> {
+function splitQuestion(heading: string): Pick<Candidate, "question" | "label"> {
   const [, ...groups] = QUESTION_AND_LABEL.exec(heading) ?? [];
   const [question = "", label = heading] = groups.filter((group) => group !== undefined);
   return { question, label: label.trim() };
@@ -214,31 +203,6 @@ function isRankHeading({ question, label }: Candidate): boolean {
   const words = label.toLowerCase().match(/\p{L}+|\d+(?:st|nd|rd|th)?/gu) ?? [];
   const at = words.findIndex((word) => /^\d+$/.test(word));
   return at < 1 || [words[at - 1], words[at + 1]].some((word = "") => isChoiceWord(word));
-}
-
-/** Whether the cells can only be ranks: they say so, or the form's question asks to rank what its labels name. */
-function isCertain(grid: readonly Candidate[]): boolean {
-  if (hasWordedRanks(grid)) return true;
-
-  // `3 (best)` and `Rank them, 3 = best` count the other way.
-  const hasRemarks = grid.some(({ cells }) => cells.some((cell) => /^\d+ \S/.test(cell)));
-  const asked = grid[0]?.question ?? "";
-  if (hasRemarks || (EXPLAINS_SCALE.test(asked) && !ONE_IS_BEST.test(asked))) return false;
-
-  const question = splitWords(asked);
-  if (!question.some((word) => /^(?:rank|rang)/.test(word))) return false;
-
-  // `Rank the designs [Design 1]` has a column per design, but `[Position 1]` has one per rank.
-  const isAskedAbout = (word: string): boolean =>
-    word.length > 2 && question.some((noun) => noun.startsWith(word) && !isChoiceWord(noun.replace(/s$/, "")));
-  const numbered = grid.filter(({ label }) => parseRank(`${label} choice`) !== undefined);
-  return numbered.length < grid.length / 2 || numbered.every(({ label }) => splitWords(label).some(isAskedAbout));
-}
-
-function gridDoubt(grid: readonly Candidate[]): TableDoubt {
-  const doubt = columnDoubt("1", grid, false);
-  const reading = { value: "ranked 1", meaning: "Each column is a candidate, and 1 is the best rank" };
-  return { ...doubt, readings: [reading, ...doubt.readings] };
 }
 
 /** Lists a ballot's candidates in order. A rank that it skips is ignored, as an empty choice is. */

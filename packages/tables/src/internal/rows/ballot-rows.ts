@@ -1,12 +1,14 @@
 // Finds the heading and rows of ballots. Voters write the rows, so nothing here depends on what a row says.
 import { LEFT_OUT_REASONS } from "../../left-out.ts";
-import type { LeftOut, ReadOptions } from "../../types.ts";
+import type { Doubt, LeftOut, ReadOptions } from "../../types.ts";
 import type { Source } from "../formats/source.ts";
 import { countFilledCells, type RawRow, TableProblem } from "../formats/split-csv.ts";
 import type { createBody } from "./body.ts";
 import { findLayout, getColumnNames, type Layout, lineAfter } from "./heading.ts";
 import { hiddenDoubt } from "./line-doubts.ts";
 
+/** How far down a heading is looked for. */
+export const MAX_TITLE_LINES = 10;
 /** Columns that Qualtrics fills in, and no voter. */
 const QUALTRICS_COLUMN = /^(?:StartDate|RecordedDate|ResponseId)$/;
 
@@ -28,7 +30,29 @@ export function findBallotLayout({ head, known, blt }: Source, options: ReadOpti
   const most = Math.max(...widths);
   const isOneColumn = known.format === "csv" && rows[0]?.cells.length === 1;
   const at = isOneColumn ? 0 : widths.findIndex((width) => width >= most * 0.6);
-  return findLayout(head, { header: rows[at]?.line });
+  const layout = findLayout(head, { header: rows[at]?.line });
+  if (isOneColumn) return layout;
+
+  // SurveyMonkey writes a question once, and its parts in a second line. No voter can write under an empty heading.
+  const next = rows[at + 1];
+  const parts = getColumnNames(next?.cells ?? []);
+  if (layout.names[0] && parts[0] === "" && parts.some((part, n) => part !== "" && !layout.names[n]))
+    return { ...findLayout(head, { header: next?.line }), names: joinHeadings(layout.names, parts) };
+
+  const wider = rows.slice(0, MAX_TITLE_LINES).find((row) => getColumnNames(row.cells).length > layout.names.length);
+  return wider === undefined ? layout : { ...layout, doubt: askForHeading([wider]) };
+}
+
+function joinHeadings(questions: readonly string[], parts: readonly string[]): readonly string[] {
+  return Array.from({ length: Math.max(questions.length, parts.length) }, (_, n) =>
+    [questions.slice(0, n + 1).findLast(Boolean), parts[n]].filter(Boolean).join(" - "),
+  );
+}
+
+/** Asks which of these lines is the heading. Only the organizer may say, because a voter could imitate one. */
+export function askForHeading(rows: readonly RawRow[]): Doubt {
+  const readings = rows.map(({ line, cells }) => ({ value: line, meaning: cells.join(" | ").slice(0, 100) }));
+  return { option: "header", question: "Which line names the columns?", readings };
 }
 
 /**

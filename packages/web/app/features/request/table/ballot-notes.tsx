@@ -1,10 +1,7 @@
-import { visibleText } from "@quorate/core/internal";
 import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import { listLines } from "./how-read.ts";
 import type { ShownMapping } from "./sheet.ts";
-
-const quote = (text: string): string => `“${visibleText(text)}”`;
 
 /** How an election treats second votes, and the ballots that its organizer should look at. */
 export function BallotNotes({
@@ -16,7 +13,7 @@ export function BallotNotes({
 }): ReactNode {
   if (candidates === undefined) return undefined;
 
-  const { otherLines = [], anonymousLines = [], isWeighted = false, misspelling } = ballots ?? {};
+  const { otherLines = [], anonymousLines = [], isWeighted = false } = ballots ?? {};
   const describeSecondVotes = (): string => {
     if (mapping.unique === undefined)
       return "Every row counts, even a voter's second one. To allow only one vote each, give a column the role “Voter, with one vote”.";
@@ -27,15 +24,6 @@ export function BallotNotes({
 
   return (
     <>
-      {misspelling !== undefined && (
-        <Note tone="warn">
-          <p>{`On no ballot: ${misspelling.unranked.map(quote).join(", ")}. Ballots with ${quote(misspelling.text)}, who isn't a candidate: ${misspelling.count}.`}</p>
-          <p>
-            If a candidate is misspelled, their votes are lost, and the wrong person can win. Check the candidates
-            before you pay.
-          </p>
-        </Note>
-      )}
       {!isEditing && mapping.unique === undefined && mapping.ignore.length > 0 && (
         <p className="soft small">Every row counts, even a voter's second one.</p>
       )}

@@ -1,0 +1,185 @@
+// What a person has to decide before a table runs. These rules look at cells, so they hold in any language.
+import { createChoiceReader, normalizeName, type ProgramColumn } from "@quorate/programs/internal";
+import type { ColumnChoice } from "../columns.ts";
+import { classifyCell, isCertainRank, isSameColumn, type Shape } from "../internal/cells/cell-shapes.ts";
+import { wantedShape } from "../internal/columns/choose-columns.ts";
+import { describeColumns, hasQuantities, hasRowNumbers, isLabel } from "../internal/columns/describe-columns.ts";
+import type { Cells } from "../read-table.ts";
+import { listCells } from "./row-filter.ts";
+import type { TableMapping } from "./types.ts";
+
+/** What an unused column could be: numbers that weigh its rows, categories that select them, or whose row it is. */
+export type ColumnUse = "weight" | "filter" | "voter";
+
+/** Something that could change the result. Any mapping that a person gives answers the first three kinds. */
+export type Question =
+  | { readonly kind: "guess"; readonly column: string; readonly as: string }
+  | {
+      readonly kind: "unused";
+      readonly column: string;
+      readonly couldBe: ColumnUse | "choice";
+      /** The program's column for weights or amounts, if nothing has that role. */
+      readonly role?: string | undefined;
+      /** No other column could have that role. */
+      readonly isLikely?: boolean;
+    }
+  | { readonly kind: "direction" }
+  /** A filter doesn't say whether it's public. */
+  | { readonly kind: "public"; readonly column: string }
+  /** A grid lacks these candidates, and doesn't use these headings. */
+  | { readonly kind: "noColumn"; readonly candidates: readonly string[]; readonly headings: readonly string[] }
+  | ({ readonly kind: "otherText" } & OtherText)
+  | ({ readonly kind: "sharedId" } & SharedId)
+  /** Ballots are void because the column `text` has times that can't be read. */
+  | { readonly kind: "times"; readonly text: string; readonly count: number };
+
+/** Text on `count` ballots that is neither a choice nor a rank. `resembles` is a key for `spellings`. */
+export type OtherText = { readonly text: string; readonly count: number; readonly resembles?: string | undefined };
+
+/** The ID that `count` of all `rows` have. */
+export type SharedId = { readonly text: string; readonly count: number; readonly rows: number };
+
+const MAX_CATEGORIES = 12;
+/** Up to so many single words may be statuses, even if none repeats. */
+const MAX_LONE_WORDS = 3;
+/** Only spares a question where the cells can't tell. Any other heading gets it. */
+const NOTE_HEADING = /^(?:notes?|comments?)\b/i;
+
+/** Says from its cells what an unused column could be. Undefined if it can't matter, like a note. */
+export function classifyColumn(table: Cells, column: string, isCount: boolean): ColumnUse | undefined {
+  const all = listCells(table, column);
+  const filled = all.filter((cell) => cell !== "");
+  const values = [...new Set(filled)];
+  if (values.length === 0) return undefined;
+
+  const [sample] = describeColumns(table, [column]);
+  if (sample === undefined) return undefined;
+  if (sample.shape === "number" || hasQuantities(sample)) return "weight";
+
+  // A date that only some rows have, such as that of a refund, sets them apart.
+  const hasBlanks = filled.length < all.length;
+  if (sample.shape === "date" || sample.cells.every(isTimestamp)) return hasBlanks ? "filter" : undefined;
+  if (values.length === 1 && !hasBlanks) return undefined;
+
+  const share = (shape: Shape): number =>
+    sample.cells.filter((cell) => classifyCell(cell) === shape).length / sample.cells.length;
+  if (share("address") >= 0.5) return isCount ? "voter" : undefined;
+
+  const isRepeated = values.length < filled.length;
+  const areLoneWords = values.length <= MAX_LONE_WORDS && values.every((value) => !/\s/.test(value));
+  const isFew = values.length <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length));
+  if (isRepeated ? isFew : areLoneWords && !NOTE_HEADING.test(column)) return "filter";
+
+  return isCount && share("other") < 0.5 && 2 * filled.length > all.length ? "voter" : undefined;
+}
+
+/** A day with a time, in a notation that may be unknown. */
+export function isTimestamp(cell: string): boolean {
+  return cell.length <= 60 && /\d[-./]\d+[-./]\d.*\d:\d\d/.test(cell);
+}
+
+/** Whether two rows have the same ID in a column. */
+export function hasRepeatedIds(table: Cells, column: string): boolean {
+  const ids = listCells(table, column).map(normalizeName).filter(Boolean);
+  return new Set(ids).size < ids.length;
+}
+
+/**
+ * Lists what a mapping passes over in silence: the direction of a scale, and unused columns that could matter.
+ *
+ * @param candidates Only for a count that is told them.
+ */
+export function listAssumptions(
+  table: Cells,
+  { columns, ranking, unique, ignore }: TableMapping,
+  needed: readonly ProgramColumn[],
+  candidates: readonly string[] | undefined,
+): readonly Question[] {
+  const isCount = candidates !== undefined;
+  const readChoice = createChoiceReader(candidates ?? []);
+  const isChoice = (cell: string): boolean => candidates?.includes(readChoice(cell)) === true;
+
+  const getUse = (column: string): ColumnUse | "choice" | undefined => {
+    // A count is announced before there are cells to go by.
+    if (table.rows.length === 0) return isCount && unique === undefined ? "voter" : undefined;
+
+    const use = classifyColumn(table, column, isCount);
+    const cells = listCells(table, column).filter(Boolean);
+    if (isCount && cells.length > 0 && cells.filter(isChoice).length >= cells.length / 2) return "choice";
+    return use !== "voter" || (unique === undefined && hasRepeatedIds(table, column)) ? use : undefined;
+  };
+
+  const uses = describeColumns(table, ignore).map((column) => ({ column, couldBe: getUse(column.name) }));
+  const weights = uses.filter(({ couldBe }) => couldBe === "weight");
+  const role = needed.find((one) => columns[one.name] === undefined && wantedShape(one) === "number")?.name;
+
+  const unused = uses.flatMap(({ column, couldBe }): readonly Question[] => {
+    if (couldBe !== "weight") return couldBe === undefined ? [] : [{ kind: "unused", column: column.name, couldBe }];
+
+    const isLikely = weights.length === 1 && !isLabel(column) && !hasRowNumbers(column, 3);
+    return [{ kind: "unused", column: column.name, couldBe, role, isLikely }];
+  });
+  return ranking === undefined || ranking.layout === "list" ? unused : [{ kind: "direction" }, ...unused];
+}
+
+/** Lists the proposed roles that neither the user nor a heading gave, unless no other reading is possible. */
+export function listGuesses(
+  table: Cells,
+  { columns, ranking, unique, time }: TableMapping,
+  needed: readonly ProgramColumn[],
+  given: ColumnChoice,
+): readonly Question[] {
+  const isStated = ([own, column]: readonly [string, string]): boolean =>
+    column === "" || given[own] === column || isSameColumn(own, column) || isCertainRank(column, Number(own));
+  const stated = Object.entries(columns).flatMap((pair) => (isStated(pair) ? pair[1] : []));
+  const free = describeColumns(table).filter(({ name, shape }) => shape !== "empty" && !stated.includes(name));
+
+  const isForced = ([own, column]: readonly [string, string]): boolean => {
+    const wanted = needed.find(({ name }) => name === own);
+    if (wanted === undefined || wanted.isOptional) return false;
+
+    const isNumeric = wantedShape(wanted) === "number";
+    const fitting = free
+      .filter((one) => (one.shape === "number" || hasQuantities(one)) === isNumeric)
+      .filter(({ shape }) => shape !== "date" || own !== "name");
+    return free.length === 1 || (fitting.length === 1 && fitting[0]?.name === column);
+  };
+
+  const isDeciding = unique !== undefined && hasRepeatedIds(table, unique);
+  const roles = [
+    ...Object.entries(columns).filter((pair) => !isStated(pair) && !isForced(pair)),
+    ...(ranking?.layout === "list" ? [["list", ranking.columns[0]]] : []),
+    ...(isDeciding ? Object.entries({ unique, time }) : []),
+  ];
+  return roles.flatMap(([as = "", column]) => (column === undefined ? [] : { kind: "guess", column, as }));
+}
+
+/** Lists the filters that don't say whether they're public. */
+export function listUnstatedFilters({ where = {} }: TableMapping): readonly Question[] {
+  return Object.entries(where).flatMap(([column, filter]) =>
+    filter.public === undefined ? { kind: "public", column } : [],
+  );
+}
+
+/** Reads a text on ballots as a candidate, `overvote`, `undervote` or a rank. Undefined takes that back. */
+export function withSpelling(mapping: TableMapping, text: string, meaning: string | undefined): TableMapping {
+  const all = new Map(Object.entries(mapping.spellings ?? {}).map(([key, texts]) => [key, without(texts, text)]));
+  if (meaning !== undefined) all.set(meaning, [...(all.get(meaning) ?? []), text]);
+
+  const spellings = [...all].filter(([, texts]) => texts.length > 0);
+  return { ...mapping, spellings: spellings.length === 0 ? undefined : Object.fromEntries(spellings) };
+}
+
+/** Lets every row with this ID count. */
+export function withExemptId(mapping: TableMapping, id: string): TableMapping {
+  return { ...mapping, exemptIds: [...without(mapping.exemptIds, id), id] };
+}
+
+/** Answers a question by leaving its `text` as it's read. */
+export function withConfirmed(mapping: TableMapping, text: string): TableMapping {
+  return { ...mapping, confirmed: [...without(mapping.confirmed, text), text] };
+}
+
+function without(texts: readonly string[] = [], text: string): readonly string[] {
+  return texts.filter((other) => other !== text);
+}
