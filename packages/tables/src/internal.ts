@@ -4,7 +4,7 @@ export { type Answers, type AnyDoubt, toFlag, withAnswer } from "./answers.ts";
 export { proposeCandidates } from "./ballots/propose-ballots.ts";
 export { type ColumnChoice, findColumn } from "./columns.ts";
 export * from "./index.ts";
-export { isSameColumn } from "./internal/cells/cell-shapes.ts";
+export { isNumberCell, isSameColumn } from "./internal/cells/cell-shapes.ts";
 export { type DateOrder, dateReadings, hasDots } from "./internal/cells/dates.ts";
 export { type DecimalMark, isCurrency } from "./internal/cells/numbers.ts";
 export { createEvidence } from "./internal/columns/evidence.ts";

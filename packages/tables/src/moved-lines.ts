@@ -1,4 +1,5 @@
 // A program's messages count the lines of its copy, but the user edits the original.
+import { oneLine } from "@quorate/core/internal";
 import type { RawRow } from "./internal/formats/split-csv.ts";
 import type { TableReport } from "./report.ts";
 
@@ -22,10 +23,10 @@ export function listMovedLines(
   return moved;
 }
 
-/** Rewrites the line numbers in a ready program's message to those of the original table. */
+/** Gives a ready program's message the line numbers of the original table, and keeps the cells that it quotes on its line. */
 export function toFileLines(message: string, report: Pick<TableReport, "movedLines"> | undefined): string {
   const { movedLines = [] } = report ?? {};
-  return message.replaceAll(/"[^"\n]*"|(?<=\bline )\d+/g, (match) => {
+  return oneLine(message.trimEnd()).replaceAll(/"[^"]*"|(?<=\bline )\d+/g, (match) => {
     const [copyLine, fileLine] = movedLines.findLast(([start]) => start <= Number(match)) ?? [];
     return copyLine === undefined || fileLine === undefined ? match : String(Number(match) - copyLine + fileLine);
   });

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import {
   type ProgramColumn,
   type ProgramDescription,
@@ -317,7 +318,7 @@ function requireChoices(
 function noSuchColumn(owner: string | undefined, column: string, columns: readonly string[]): FatalError {
   return new FatalError(
     "USAGE_PROGRAM",
-    `${owner ?? "The table"} has no column "${column}", only ${quoteAll(columns)}.`,
+    oneLine(`${owner ?? "The table"} has no column "${column}", only ${quoteAll(columns)}.`),
   );
 }
 

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { checkOptions, type OptionNames } from "@quorate/core/internal";
+import { checkOptions, type OptionNames, oneLine } from "@quorate/core/internal";
 import { interpretCell } from "./internal/cells/interpret-cell.ts";
 import { createEvidence } from "./internal/columns/evidence.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
@@ -123,5 +123,5 @@ function uniqueNames(names: readonly string[]): readonly string[] {
 
 function unreadable(name: string | undefined, error: Error): FatalError {
   const why = error instanceof TableProblem ? error.message : "its text isn't valid in the specified encoding";
-  return new FatalError("TABLE_UNREADABLE", `${name ?? "The table"} can't be read: ${why}.`);
+  return new FatalError("TABLE_UNREADABLE", oneLine(`${name ?? "The table"} can't be read: ${why}.`));
 }

@@ -1,3 +1,4 @@
+import { oneLine } from "@quorate/core/internal";
 import { toFlag } from "./answers.ts";
 import { nameLines } from "./internal/rows/line-numbers.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
@@ -52,7 +53,7 @@ export function describeReport(
   const named = (what: string, names: readonly string[], rest: string): readonly string[] =>
     names.length === 0 ? [] : [`${what}${names.length === 1 ? "" : "s"} ${names.map(quoted).join(", ")} ${rest}`];
   const isOther = (name: string): boolean => name !== sheet;
-  return [
+  const facts = [
     leftOut.length === 0
       ? counted(rows, "line")
       : `${rows + leftOut.length} lines = ${rows} counted + ${leftOut.length} left out`,
@@ -74,7 +75,8 @@ export function describeReport(
     ...(encoding === "utf-8" ? [] : [`encoding ${encoding}`]),
     ...(decimal === "," ? ["decimal commas"] : []),
     ...(dates === undefined ? [] : [`dates with the ${dates === "dmy" ? "day" : "month"} first`]),
-  ].join(", ");
+  ];
+  return oneLine(facts.join(", "));
 }
 
 /**

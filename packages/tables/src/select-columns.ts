@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { type Cells, interpretCells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
 import type { InterpretedTable, ReadOptions } from "./types.ts";
@@ -54,5 +55,5 @@ export function requireValues({ columns, rows, source }: Cells, names: readonly 
 
 /** The error for a table that was read, but that its consumer can't use. */
 export function unusable(file: string | undefined, why: string): FatalError {
-  return new FatalError("TABLE_UNREADABLE", `${file ?? "The table"} can't be used: ${why}.`);
+  return new FatalError("TABLE_UNREADABLE", oneLine(`${file ?? "The table"} can't be used: ${why}.`));
 }

@@ -31,7 +31,7 @@ export const REQUESTER_MODULES: GuardModules = {
   filters: {
     package: "tables",
     sources: [
-      "mapping/{edit-filters,guess-private,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
+      "mapping/{edit-filters,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
       "ballots/{prepare-ballots,read-times,second-votes}.ts",
     ],
     tests: ["{ballots,mapping}/*.test.ts", "prepare-table.test.ts"],

@@ -477,3 +477,30 @@ test("an import that leaves nobody with a current record is an error, and status
   const { datasets } = await domainStatus({ dataDir: dataProviderDataFolder(home), account: await context.account() });
   assert.match(datasets.flatMap(describeUnconfirmed).join(), /mapping ends on 2025-12-31: 1\./);
 });
+
+test("offers the columns with amounts if no heading is known, but never a first line's pay", async (t) => {
+  const { file, context } = await createDataProviderFixture(t);
+  const propose = (text: string) => {
+    writeFileSync(file, text);
+    return writeMapping(context, file, { attribute: "income" });
+  };
+
+  await assert.rejects(
+    propose("Employee ID,Title,Palkka,Lisät,Alku\n11,Clerk,92000.00,,03/15/2015\n12,Driver,48000.00,250,07/21/2019\n"),
+    /Columns with amounts: "Palkka", "Lisät"\. Rename/,
+  );
+  await assert.rejects(propose("id,92000\n12,48000\n"), ({ message }: Error) => !message.includes("92000"));
+});
+
+test("a heading or a cell can't start a line of an import's output", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const forged = '"x\nforged"';
+
+  writeFileSync(file, `id,income,${forged}\n1,50000,${forged}\n2,60000,b\n`);
+  await take({ dryRun: true, header: "1" });
+  writeFileSync(file, `id,income,${forged}\n${forged},${forged},1\n2,60000,2\n`);
+  const refusal = await take({ dryRun: true, header: "1" }).catch((error: Error) => error.message);
+
+  assert.match(printed.logged, /x\\nforged/);
+  assert.doesNotMatch([printed.logged, printed.shown, refusal].join("\n"), /\nforged/);
+});

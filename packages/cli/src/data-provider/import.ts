@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, isQuorateError, shellWord } from "@quorate/core/internal";
+import { FatalError, isQuorateError, oneLine, shellWord } from "@quorate/core/internal";
 import type { ImportInspection, ImportMapping, ImportProgress, StateSummary } from "@quorate/domain/internal";
 import { setJsonMembers } from "@quorate/service/internal";
 import { type Answers, describeGuessedLines, describeReport, withAnswer } from "@quorate/tables/internal";
@@ -109,7 +109,8 @@ export async function importRecords(context: Context, path: string, options: Imp
 }
 
 async function previewAndStore(context: Context, path: string, options: ImportOptions): Promise<void> {
-  const { output, signal } = context;
+  const { signal } = context;
+  const output = keepLinesWhole(context.output);
   const warn = (warning: string): void => {
     output.warn(warning);
     output.addToResult("warnings", warning);
@@ -370,12 +371,22 @@ function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
   );
 }
 
+/** Almost all that an import says quotes a heading or a cell, which mustn't start a line of its own. */
+function keepLinesWhole(output: Context["output"]): Context["output"] {
+  return {
+    ...output,
+    step: (text) => output.step(oneLine(text)),
+    warn: (text) => output.warn(oneLine(text)),
+    result: (value, lines) => output.result(value, lines.map(oneLine)),
+  };
+}
+
 /** Asks for the time zone of an export's dates. */
 async function askTimeZone(
   { output, signal }: Context,
   { question, text }: ImportInspection["doubts"][number],
 ): Promise<string> {
-  output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
+  output.step(oneLine(`${question}${text === undefined ? "" : ` The file has ${text}.`}`));
   const { isTimeZone } = await loadDataProvider();
   for (;;) {
     const prompt = "Time zone, such as Europe/Berlin, or UTC for the days as written: ";

@@ -63,19 +63,28 @@ export async function propose(
   options: SourceOptions & ProposalOptions & { readonly attribute: string },
   isDraft: boolean = false,
 ): Promise<ImportMapping> {
-  const { presets, proposeMapping, readColumns } = await loadDataProvider();
+  const { listAmountColumns, presets, proposeMapping, readColumns } = await loadDataProvider();
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
     throw new FatalError(
       "USAGE_FORMAT",
       `--preset ${options.preset} isn't valid. Use one of ${Object.keys(presets).join(", ")}.`,
     );
-  const { preset, mapping } = proposeMapping(await readColumns(resolveSource(path, options)), {
+
+  const source = resolveSource(path, options);
+  const columns = await readColumns(source);
+  const input = {
     attribute: options.attribute,
     preset: options.preset as keyof typeof presets | undefined,
     times: options.times === undefined ? undefined : parseTimes(options.times),
     ...getFixedDates(options, doRecordsExpire(home)),
-    isDraft,
-  });
+  };
+
+  // The rows are only read if no name says which column has the attribute.
+  const draft = proposeMapping(columns, { ...input, isDraft: true }).mapping;
+  const isOpen = !isDraft && draft.records.some((record) => "value" in record && record.value.column === "");
+  const amounts = isOpen ? await listAmountColumns(source, draft) : undefined;
+
+  const { preset, mapping } = proposeMapping(columns, { ...input, isDraft, amounts });
   output.step(`recognized the column names (preset: ${preset})`);
   return { ...parseFormatChoices(options), ...mapping, columns: {} } as ImportMapping;
 }

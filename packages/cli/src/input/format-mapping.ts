@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core/internal";
+import { oneLine, visibleText } from "@quorate/core/internal";
 import type { LeftOutRows, ReviewedColumn, ValueCounts } from "@quorate/tables/internal";
 
 /** A mapping as the screen shows it. */
@@ -56,7 +56,7 @@ export function formatScreen(screen: Screen, width: number): string {
     formatRows(screen),
   ];
   return paragraphs
-    .flatMap((paragraph) => (paragraph.length === 0 ? [] : paragraph.join("\n  ")))
+    .flatMap((paragraph) => (paragraph.length === 0 ? [] : paragraph.map(oneLine).join("\n  ")))
     .join("\n\n  ")
     .replace(/ +$/gm, "");
 }

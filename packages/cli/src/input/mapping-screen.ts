@@ -1,5 +1,6 @@
 // The one screen on which a person confirms what a table's columns mean, for jobs and for imports.
 import { FatalError, isQuorateError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { createRowFilter, type ReviewedColumn } from "@quorate/tables/internal";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
@@ -30,7 +31,7 @@ export async function confirmOnScreen<M>(
     const { problem, question } = screen;
     // The whole screen would push a series of questions out of view.
     if (!isAnswer || question === undefined) output.step(formatScreen(screen, process.stderr.columns || 100));
-    if (problem !== undefined) output.warn(problem);
+    if (problem !== undefined) output.warn(oneLine(problem));
     else if (question !== undefined) output.step(question);
     return { mapping, screen };
   };
@@ -51,7 +52,7 @@ export async function confirmOnScreen<M>(
 
     const listed = findColumn(screen, typed);
     if (listed !== undefined) {
-      output.step(`${listed.name}: ${formatValues(listed, MAX_LISTED, Number.POSITIVE_INFINITY)}`);
+      output.step(`${oneLine(listed.name)}: ${formatValues(listed, MAX_LISTED, Number.POSITIVE_INFINITY)}`);
       continue;
     }
 
@@ -62,7 +63,7 @@ export async function confirmOnScreen<M>(
       else shown = await show(changed);
     } catch (error) {
       if (!isQuorateError(error) || !error.code.startsWith("USAGE_")) throw error;
-      output.warn(error.message);
+      output.warn(oneLine(error.message));
     }
   }
 }

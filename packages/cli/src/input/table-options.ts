@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { type Answers, type AnyDoubt, toFlag } from "@quorate/tables/internal";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -90,5 +91,5 @@ function parseLines(texts: readonly string[], flag: string): readonly number[] {
 
 /** The options that resolve an ambiguity, each with its meaning. */
 export function listAnswerOptions(doubt: AnyDoubt): string {
-  return doubt.readings.map(({ value, meaning }) => `${toFlag(doubt, value)}: ${meaning}`).join("; ");
+  return doubt.readings.map(({ value, meaning }) => `${toFlag(doubt, value)}: ${oneLine(meaning)}`).join("; ");
 }

@@ -1,3 +1,4 @@
+import { oneLine } from "@quorate/core/internal";
 import type { AskAboutTable as Ask, FileReport } from "@quorate/sdk/internal/node";
 import { describeAmbiguity } from "@quorate/sdk/internal/node";
 import { describeReport, toFlag } from "@quorate/tables/internal";
@@ -14,7 +15,7 @@ export function createAsk({ output, signal }: Pick<Context, "output" | "signal">
   return async (file, doubt) => {
     output.step(`${file}: ${describeAmbiguity(doubt)}`);
     doubt.readings.forEach(({ meaning, value }, n) => {
-      output.step(`  ${n + 1}: ${meaning} (${toFlag(doubt, value)})`);
+      output.step(`  ${n + 1}: ${oneLine(meaning)} (${toFlag(doubt, value)})`);
     });
     for (;;) {
       const typed = await askTerminal({ input: process.stdin, output: process.stderr }, "Number: ", signal);

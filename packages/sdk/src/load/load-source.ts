@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
@@ -17,7 +18,9 @@ export async function makeProgram(source: ProgramSource, options: LoadOptions): 
   const { origins = [], spelling = SOURCE_SPELLING } = options;
   const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
   requireUnchanged(pkg, origins);
-  return pkg;
+
+  // Notes quote headings and cells.
+  return pkg.notes === undefined ? pkg : { ...pkg, notes: pkg.notes.map(oneLine) };
 }
 
 async function loadSource(source: ProgramSource, options: LoadContext): Promise<Loaded> {

@@ -1,12 +1,12 @@
 import { type FatalError, isQuorateError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quorate/tables/internal";
 import type { AskAboutTable, OptionSpelling } from "./types.ts";
 
 /** Phrases an ambiguity in a table as a question, with the text that caused it. */
 export function describeAmbiguity({ question, text, line }: AnyDoubt): string {
-  return text === undefined
-    ? question
-    : `${question} ${line === undefined ? "The file" : `Line ${line}`} has "${text}".`;
+  const place = line === undefined ? "The file" : `Line ${line}`;
+  return oneLine(text === undefined ? question : `${question} ${place} has "${text}".`);
 }
 
 /** How {@link resolveAmbiguities} asks its questions and reports errors. */
@@ -45,7 +45,7 @@ export async function resolveAmbiguities<T extends { readonly doubts: readonly T
       const doubts = doubt.option === "lines" ? seen.doubts.filter(({ option }) => option === "lines") : [doubt];
       const ways = (one: TableDoubt): string =>
         advice ??
-        `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${spelling.answer(one, value)}  ${meaning}`).join("")}`;
+        `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${oneLine(`${spelling.answer(one, value)}  ${meaning}`)}`).join("")}`;
       const message = doubts.map((one) => `${file}: ${describeAmbiguity(one)} ${ways(one)}`).join("\n");
       throw refuse(message, { details: { file, doubt: doubt.option } }, doubt);
     }

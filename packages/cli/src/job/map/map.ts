@@ -1,6 +1,13 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core/internal";
+import {
+  FatalError,
+  isQuorateError,
+  oneLine,
+  type Package,
+  RetryableError,
+  type TaskResult,
+} from "@quorate/core/internal";
 import type { BatchOutput, BatchProblem } from "@quorate/sdk/internal/jobs";
 import { addSecretFile, getIdentities } from "@quorate/sdk/internal/node";
 import { type Tasks, taskTable } from "@quorate/sdk/internal/tasks";
@@ -117,7 +124,7 @@ async function loadWork(
   const ask = createAsk(context, options);
   const fitsPath = existsSync(program) ? findPathRule({ program, runtime: options.runtime }) : undefined;
   const read = (header = options.header) =>
-    readTasks({ ...options, fitsPath, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
+    readTasks({ ...options, fitsPath, ...omitUndefined({ header }) }, (text) => output.warn(oneLine(text)), ask);
   const { tables, ...work } = await read().catch((error: unknown) => {
     // A saved batch may have taken row 1 for the header unasked. It resumes only if that yields its original tasks.
     const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;
@@ -143,7 +150,7 @@ async function loadWork(
   const inputs = toInputs([...pkg.paths, options.each, ...(options.eachFile ?? [])]);
   requireNoInputIn(options.out, WRITTEN, inputs);
 
-  for (const text of [...checkTaskTables(pkg, work.tasks, options), ...(pkg.notes ?? [])]) output.warn(text);
+  for (const text of [...checkTaskTables(pkg, work.tasks, options), ...(pkg.notes ?? [])]) output.warn(oneLine(text));
   return { work, pkg, programId };
 }
 

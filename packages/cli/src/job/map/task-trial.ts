@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core/internal";
+import { FatalError, oneLine, type Package, readProgramResult, type TaskResult } from "@quorate/core/internal";
 import type { MapTask } from "@quorate/sdk";
 import { buildTrialPackage, EMPTY_RESULT, type TaskTrial } from "@quorate/sdk/internal";
 import { findFailureReasons, type Tasks } from "@quorate/sdk/internal/tasks";
@@ -52,7 +52,7 @@ export async function showTrial(
   reportLimits(unsized, trial, context);
 
   const tried = trial.tried.map((task) => ({ ...task, number: wanted[task.number] as number }));
-  const describeTask = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
+  const describeTask = (number: number): string => oneLine(`task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`);
   const failed = tried.filter(({ result }) => result.kind === "failed");
   for (const { number, result, said: diagnostics } of failed) {
     const limit =

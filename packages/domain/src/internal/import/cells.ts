@@ -5,6 +5,7 @@ import {
   isSameUnit,
   type NumberReadings,
   numberReadings,
+  oneLine,
 } from "@quorate/core/internal";
 import { type AttributeDefinition, encodeValue, formatDecimal, parseDecimal } from "@quorate/proofs/internal";
 import { type DateOrder, dateReadings, hasDots } from "@quorate/tables/internal";
@@ -22,7 +23,7 @@ const MIDNIGHT = /T00:00:00.*$/;
 
 /** Creates the error for a rejected row. The message must not contain any of the row's values. */
 export function rowError(code: string, message: string): FatalError {
-  return new FatalError(code, message, { docsPath: "operate/import.md" });
+  return new FatalError(code, oneLine(message), { docsPath: "operate/import.md" });
 }
 
 /** Reads a cell as text. Returns undefined if it's empty. */

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { isSameColumn } from "@quorate/tables/internal";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isSynonym, listColumns } from "./presets.ts";
@@ -158,7 +159,7 @@ function isLike(column: string, name: string): boolean {
 
 /** The error for a source that isn't what its mapping was made for. */
 export function mappingError(why: string, details?: { readonly column: string }): FatalError {
-  return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
+  return new FatalError("MAPPING_INVALID", oneLine(`The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`), {
     docsPath: "operate/import.md",
     ...(details === undefined ? {} : { details }),
   });

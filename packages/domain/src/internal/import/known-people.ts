@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { isSamePerson, type StoredSubject, type Subjects } from "../storage/subjects.ts";
 
 /** An existing subject who may be the same person as a new reference. */
@@ -36,7 +37,9 @@ export function describeLookalike(reference: string, known: Lookalike): FatalErr
       : `looks like "${known.reference}", who is known`;
   return new FatalError(
     "SUBJECT_SIMILAR",
-    `"${reference}" is new, but ${why}. If they're one person, correct the file, or the earlier reference with quorate data-provider rename. If not, or if both references are right, repeat with --new and this reference. --leave-out and this reference stores the others meanwhile (\`leaveOut\`).`,
+    oneLine(
+      `"${reference}" is new, but ${why}. If they're one person, correct the file, or the earlier reference with quorate data-provider rename. If not, or if both references are right, repeat with --new and this reference. --leave-out and this reference stores the others meanwhile (\`leaveOut\`).`,
+    ),
     { docsPath: "operate/import.md" },
   );
 }

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, isSameUnit, shellWord } from "@quorate/core/internal";
+import { FatalError, isQuorateError, isSameUnit, oneLine, shellWord } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   attributeOf,
@@ -302,7 +302,7 @@ function readBudget(row: Row, from: FromColumn | number): number {
 }
 
 function invalid(why: string): FatalError {
-  return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}.`, {
+  return new FatalError("MAPPING_INVALID", oneLine(`The mapping does not fit: ${why}.`), {
     docsPath: "operate/import.md",
   });
 }

@@ -1,4 +1,4 @@
-import { FatalError, isSameUnit, shellWord } from "@quorate/core/internal";
+import { FatalError, isSameUnit, oneLine, shellWord } from "@quorate/core/internal";
 import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs/internal";
 import { isCurrency } from "@quorate/tables/internal";
 import type { FromValue, ImportMapping } from "./mapping.ts";
@@ -154,9 +154,13 @@ export function assertSameMeasures(
         ? "Name another column"
         : `Set a multiplier in the mapping: "value": { "column": "${column}", "times": ${factor} }`;
     const advice = `${fix}. If its numbers are right, add --confirm-amounts ${shellWord(column)}`;
-    throw new FatalError("MAPPING_INVALID", `The mapping does not fit: the column "${column}" ${why}. ${advice}.`, {
-      docsPath: "operate/import.md",
-    });
+    throw new FatalError(
+      "MAPPING_INVALID",
+      oneLine(`The mapping does not fit: the column "${column}" ${why}. ${advice}.`),
+      {
+        docsPath: "operate/import.md",
+      },
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 // People who have a current record, but no row or no value in a file.
-import { FatalError, systemClock, unixSeconds } from "@quorate/core/internal";
+import { FatalError, oneLine, systemClock, unixSeconds } from "@quorate/core/internal";
 import type { Dataset } from "../context.ts";
 import { getLastPastSecond } from "../sources/jobs.ts";
 import { setMissing } from "../storage/freshness.ts";
@@ -184,7 +184,7 @@ export function requireUsualCount(
   throw new FatalError(
     "IMPORT_ENDS_MANY",
     `Nothing was imported, because that would end unusually many records. ${describeCount(ending)}: ` +
-      `${listFirst(references)}. Check that the export is complete. If they have left, repeat with ` +
+      `${oneLine(listFirst(references))}. Check that the export is complete. If they have left, repeat with ` +
       `--allow-ending ${ending}. ${advice}`,
     { docsPath: "operate/import.md#leavers", details: { ending } },
   );

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { isCurrency, isSameColumn } from "@quorate/tables/internal";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isYearly } from "./measures.ts";
@@ -160,11 +161,15 @@ const MAX_NAMES = 20;
 export function listColumns(columns: readonly string[], areNames: boolean): string {
   const usual = Object.values(presets).flatMap((names) => Object.values(names).flat());
   const known = columns.filter((column) => areNames || usual.some((name) => isSameColumn(name, column)));
-  const listed = known.slice(0, MAX_NAMES).map((column) => `"${column.slice(0, 40)}"`);
+  const listed = known.slice(0, MAX_NAMES).map((column) => quoteColumn(column));
   const rest = columns.length - listed.length;
   if (listed.length === 0)
     return "The file's first line has none of the usual names. Check that it holds the names of the columns";
   return `The columns are ${listed.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+}
+
+function quoteColumn(column: string): string {
+  return `"${oneLine(column.slice(0, 40))}"`;
 }
 
 /** Whether a column's name leaves open which period or unit its numbers have. */
@@ -189,6 +194,8 @@ export function proposeMapping(
     readonly times?: number | undefined;
     /** For a person to complete: a column that isn't found has an empty name, and the multiplier may be missing. */
     readonly isDraft?: boolean | undefined;
+    /** The columns to offer if no name says which has the attribute, from `listAmountColumns`. */
+    readonly amounts?: readonly string[] | undefined;
   },
 ): { readonly preset: Preset; readonly mapping: ImportMapping } {
   const find = (names: readonly string[]): FromColumn | undefined => {
@@ -216,11 +223,13 @@ export function proposeMapping(
   const open = input.isDraft === true ? { column: "" } : undefined;
   const subject = find(names.subject) ?? find(references) ?? open;
   const value = findLike([input.attribute, ...anyOf("value")]) ?? open;
+  const amounts = subject === undefined ? [] : (input.amounts ?? []).slice(0, MAX_NAMES).map(quoteColumn);
+  const offer = amounts.length > 0 ? `Columns with amounts: ${amounts.join(", ")}` : listColumns(columns, false);
   if (subject === undefined || value === undefined)
     throw new FatalError(
       "MAPPING_INVALID",
       `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ` +
-        `${listColumns(columns, false)}. Rename the right one to ` +
+        `${offer}. Rename the right one to ` +
         `"${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with ` +
         "--mapping.",
       { docsPath: "operate/import.md#mappings" },
@@ -237,7 +246,7 @@ export function proposeMapping(
   if (times === undefined && input.isDraft !== true && needsMultiplier(value.column, attribute))
     throw new FatalError(
       "MAPPING_INVALID",
-      `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are.`,
+      `The column "${oneLine(value.column)}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are.`,
       { docsPath: "operate/import.md" },
     );
   const record = {

@@ -1,5 +1,6 @@
 // The settings and outcomes of an import.
 import { FatalError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import type { IdentityField } from "@quorate/proofs/internal";
 import type { LeftOut } from "@quorate/tables/internal";
 import type { Dataset } from "../context.ts";
@@ -65,7 +66,7 @@ export class ImportError extends FatalError {
     const lines = [...shown, ...(rest > 0 ? [`  and ${rest} more`] : []), ...(advice === undefined ? [] : [advice])];
     super(
       "IMPORT_REFUSED",
-      `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${lines.join("\n")}`,
+      `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${lines.map(oneLine).join("\n")}`,
       { docsPath: "operate/import.md", details: { problems: total } },
     );
     this.problems = problems;

@@ -1,6 +1,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { connectPostgres } from "@quorate/cluster/internal";
 import { FatalError, isQuorateError } from "@quorate/core";
+import { oneLine } from "@quorate/core/internal";
 import { TableProblem } from "@quorate/tables/internal";
 import Cursor from "pg-cursor";
 import { readJson } from "./json.ts";
@@ -125,7 +126,7 @@ function unreadable(source: ImportSource, error: unknown): FatalError {
   else if (source.format === "postgres" || code?.startsWith("E") === true) why = message ?? String(code);
   else if (source.format === "sqlite") why = message ?? "SQLite cannot read it";
   else why = error instanceof RangeError ? "it is nested too deep" : "it is not well-formed";
-  return new FatalError("SOURCE_UNREADABLE", `Records cannot be read from ${where}: ${why}.`, {
+  return new FatalError("SOURCE_UNREADABLE", oneLine(`Records cannot be read from ${where}: ${why}.`), {
     docsPath: "operate/import.md",
   });
 }

@@ -43,6 +43,6 @@ export function describeChoices(
 /** Quotes a cell. It escapes what could make it pass for another: invisible characters, and Latin's look-alikes. */
 export function quote(text: string): string {
   const isLatin = /\p{Script=Latin}/u.test(text);
-  const suspect = isLatin ? /[\p{DI}\p{C}]|(?!\p{Script=Latin})\p{LC}/gu : /[\p{DI}\p{C}]/gu;
+  const suspect = isLatin ? /[\p{DI}\p{C}\p{Zl}\p{Zp}]|(?!\p{Script=Latin})\p{LC}/gu : /[\p{DI}\p{C}\p{Zl}\p{Zp}]/gu;
   return JSON.stringify(text).replace(suspect, (letter) => `\\u{${letter.codePointAt(0)?.toString(16)}}`);
 }

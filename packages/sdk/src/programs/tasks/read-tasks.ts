@@ -1,4 +1,4 @@
-import { FatalError, safeFileNames } from "@quorate/core/internal";
+import { FatalError, oneLine, safeFileNames } from "@quorate/core/internal";
 import type { MapTask } from "./package-tasks.ts";
 
 /** What identifies a task to the user: the cells of its row, or its file. */
@@ -61,7 +61,7 @@ function buildTasks(
 }
 
 function refuse(message: string): FatalError {
-  return new FatalError("USAGE_TASKS", message);
+  return new FatalError("USAGE_TASKS", oneLine(message));
 }
 
 const PLACE = /\{([\p{L}\p{N} _.%€()/-]+)\}/u;

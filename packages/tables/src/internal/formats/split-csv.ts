@@ -1,3 +1,5 @@
+import { oneLine } from "@quorate/core/internal";
+
 /** A row's raw cells. */
 export type RawRow = {
   /** The line where it starts, from 1. */
@@ -34,7 +36,11 @@ export function countFilledCells(cells: readonly string[]): number {
 export const MAX_ROW_LENGTH = 1_048_576;
 
 /** Why a table can't be read. The message never contains cell values. */
-export class TableProblem extends Error {}
+export class TableProblem extends Error {
+  constructor(message: string, options?: ErrorOptions) {
+    super(oneLine(message), options);
+  }
+}
 
 /**
  * A streaming CSV parser. It's custom because it must report the line where a row or quote starts, for any line ending,
