@@ -70,6 +70,7 @@ export { findPrograms, publishProgram } from "./programs/program-relays.ts";
 export { PROGRAM_NAME, type PublishedProgram, readProgram, signProgram } from "./programs/published-program.ts";
 export { readAnnouncement, writeAnnouncement } from "./programs/rules/announcement.ts";
 export { PLACEHOLDERS } from "./programs/seed-placeholders.ts";
+export { followLink } from "./programs/tables/follow-link.ts";
 export {
   getFormatOptions,
   hasOriginalHash,
@@ -77,6 +78,7 @@ export {
   parseTableMapping,
   readTableRecord,
 } from "./programs/tables/record.ts";
+export { isSavedAs } from "./programs/tables/saved-encoding.ts";
 export { areBallotsSorted, canShowBallots, sortBallots } from "./programs/tables/sort-ballots.ts";
 export { encodeTableRecord, withoutTotalLine } from "./programs/tables/write-record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./programs/tasks/trial.ts";

@@ -39,6 +39,8 @@ export type ProgramOptions = PackageOptions &
     readonly mapping?: TableMapping | string | undefined;
     /** Whether a link says how the table is read, so that no other mapping is proposed. */
     readonly isAnnounced?: boolean | undefined;
+    /** That link's own mapping. `mapping` may add to it. */
+    readonly announcedMapping?: TableMapping | undefined;
   };
 
 export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks"> & {
@@ -114,6 +116,7 @@ async function loadFile(
   const loading: LoadOptions = {
     rehearse: mayRehearse,
     ...hooks,
+    ...(options.isAnnounced && { link: { mapping: options.announcedMapping } }),
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,

@@ -10,7 +10,7 @@ import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { getDrawer, getDrawSettings } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobCall, JobDraft } from "../jobs/prepare/types.ts";
 import { getIdentities } from "../jobs/to-draft.ts";
-import type { LoadedProgram } from "../load/types.ts";
+import type { LoadContext, LoadedProgram } from "../load/types.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
 import { checkTaskTables } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
@@ -27,6 +27,8 @@ export type Call = BegunCall & {
   readonly client: JobClient;
   readonly signal: AbortSignal | undefined;
   readonly warn: (message: string) => void;
+  /** The link that the call runs. */
+  readonly link?: LoadContext["link"];
 };
 
 export type Job = WithFrontEnd<JobRequest>;

@@ -68,7 +68,7 @@ export function createLinkCalls(context: ConnectionContext, getClient: () => Job
         if (frontEnd === undefined && request.table?.mapping === undefined) await requireNoPrivateFilters(notes);
 
         const job = applyLink(announcement, request);
-        const { draft, tables: read } = await toJobDraft(call, job, "run");
+        const { draft, tables: read } = await toJobDraft({ ...call, link: announcement }, job, "run");
         tables = read;
 
         const callHash = hashJobCall(call.client, frontEnd?.inputsHash, draft, frontEnd?.defaultTerms);

@@ -8,7 +8,7 @@ import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { hashSource } from "../load/hash-source.ts";
 import { loadProgram, PROGRAM_SOURCE } from "../load/load-program.ts";
-import type { LoadedProgram, LoadOptions } from "../load/types.ts";
+import type { LoadContext, LoadedProgram, LoadOptions } from "../load/types.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 
@@ -17,6 +17,7 @@ type LoadCall = {
   readonly rehearse: boolean;
   readonly signal: AbortSignal | undefined;
   readonly warn: (message: string) => void;
+  readonly link?: LoadContext["link"];
 };
 
 const TYPED_SEED =
@@ -27,14 +28,15 @@ const TYPED_SEED =
 export async function loadWork(
   client: JobClient,
   request: WithFrontEnd<JobRequest> & Partial<Pick<BatchRequest, "tasks">>,
-  { rehearse, signal, warn }: LoadCall,
+  { rehearse, signal, warn, link }: LoadCall,
 ): Promise<LoadedWork> {
   const { frontEnd, origins, originRpc: rpc, id } = request;
   if (frontEnd !== undefined) return frontEnd.load(request.program);
 
   const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning: warn }));
-  const options: LoadOptions = {
+  const options: LoadOptions & Pick<LoadContext, "link"> = {
     rehearse,
+    link,
     origins: fetched?.origins,
     preview: request.localRun !== false,
     tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),

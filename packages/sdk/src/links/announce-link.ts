@@ -32,7 +32,7 @@ export type LinkRules = {
   readonly name: string;
   /** The program's settings. A count needs `candidates`. Its order for ties is drawn by lot, unless you set `ties`. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
-  /** How the table will be read. Without it, other columns than the program's own make the verdict amber. */
+  /** How the table will be read. Without it, only the program's own headings are read, and every row counts. */
   readonly mapping?: TableMapping | undefined;
   /** Lines that look like totals or remarks, but count. */
   readonly keepLines?: readonly number[] | undefined;
@@ -141,12 +141,12 @@ function findMappingWarning(program: Program, mapping: TableMapping | undefined)
 
   if (takesCandidates(program))
     return (
-      "Without a mapping, only a BLT file, or a table with no other headings than 1, 2, 3 and so on, gets a green " +
-      "verdict. Nothing then settles second votes: every row counts. For a form's export, announce again with a mapping."
+      "Without a mapping, only a BLT file, or a table with the headings 1, 2, 3 and so on, gets a green verdict. " +
+      "Nothing then settles second votes: every row counts. For a form's export, announce again with a mapping."
     );
   if (program.columns.length === 0) return undefined;
   return (
-    `Without a mapping, your table needs exactly the columns in quorate program show ${program.name}@${program.version}. ` +
-    "Otherwise readers are warned that its columns were guessed."
+    `Without a mapping, your table needs the columns in quorate program show ${program.name}@${program.version}. ` +
+    "Otherwise readers are warned that you chose how to read it."
   );
 }

@@ -74,7 +74,7 @@ export async function requireNoPrivateFilters(notes: LinkNotes): Promise<void> {
   throw new FatalError(
     "LINK_RULES_DIFFER",
     "You announced this link with private filters, which it leaves out. Nothing was locked or paid. " +
-      "Pass your whole mapping to a connection's runLink, as table.mapping.",
+      "Pass your whole mapping to runLink, as table.mapping.",
   );
 }
 

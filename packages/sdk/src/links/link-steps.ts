@@ -2,7 +2,7 @@
 import { FatalError } from "@quorate/core";
 import { takesCandidates } from "@quorate/programs/internal";
 import type { Hex } from "viem";
-import { isPlainReading, readTableRecord } from "../programs/tables/record.ts";
+import { isPlainReading, type RecordedTable, readTableRecord } from "../programs/tables/record.ts";
 import { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
 import type { LinkSource } from "../verify/parse/link-blocks.ts";
 import { type LinkClient, type OpenedLink, openLink } from "../verify/read/read-link.ts";
@@ -27,7 +27,7 @@ export async function planLinkJob(opened: OpenedLink, job: PlannedJob): Promise<
   const plan = await planResult(opened, job);
   if (plan.published !== undefined) return plan;
 
-  const isMapped = readTableRecord(job.pkg)?.tables.some(({ choices }) => !isPlainReading(choices));
+  const isMapped = readTableRecord(job.pkg)?.tables.some(needsMapping);
   // A locked list can't be exchanged any more.
   const isAvoidable = isMapped && mapping === undefined && plan.showsData && opened.lockedAt === undefined;
   const headings = program.columns.flatMap(({ name, isOptional }) => (isOptional ? [] : name));
@@ -38,6 +38,12 @@ export async function planLinkJob(opened: OpenedLink, job: PlannedJob): Promise<
     hasContactDetails ? organizerWording.contactDetails : [],
   ].flat();
   return { ...plan, warnings: [...plan.warnings, ...advice] };
+}
+
+/** Whether a table has choices other than those that any link lets a job add. */
+function needsMapping({ choices, newColumns }: RecordedTable): boolean {
+  const { encoding, spellings, exemptIds, ignore = [], ...others } = choices;
+  return !isPlainReading({ ...others, ignore: newColumns === undefined ? ignore : [] });
 }
 
 /**

@@ -1,13 +1,11 @@
 // A link's rules can't be corrected once voting has begun. So whatever would stop its job is refused beforehand.
 import { isQuorateError, utf8 } from "@quorate/core/internal";
-import { nameKey, splitNames, takesCandidates } from "@quorate/programs";
+import { takesCandidates } from "@quorate/programs";
 import {
-  type Cells,
   COPY_FORMAT,
   expectTable,
   neededColumns,
   prepareTable,
-  proposeCandidates,
   readCells,
   type TableMapping,
   writeTable,
@@ -35,26 +33,14 @@ async function tryEmptyCount({ program, settings }: Rules, mapping: TableMapping
   try {
     const format = { ...COPY_FORMAT, expected: expectTable(program, settings) };
     const cells = await readCells(utf8(writeTable([headings])), { name, ...format });
-    prepareTable(cells, program, { name, settings, mapping });
-    return findCandidateWithoutColumn(cells, mapping, settings);
+    const { input } = prepareTable(cells, program, { name, settings, mapping });
+
+    const [absent] = input?.questions.find((question) => question.kind === "noColumn")?.candidates ?? [];
+    return absent && `The mapping has no column for the candidate "${absent}", so nobody could vote for them.`;
   } catch (error) {
     if (isQuorateError(error, "TABLE_UNREADABLE")) return error.message;
     throw error;
   }
-}
-
-function findCandidateWithoutColumn(
-  cells: Cells,
-  mapping: TableMapping,
-  settings: Rules["settings"],
-): string | undefined {
-  const { ranking } = mapping;
-  if (ranking === undefined || ranking.layout === "list") return undefined;
-
-  const known = [...proposeCandidates(cells, mapping), ...ranking.columns, ...splitNames(settings.withdrawn)];
-  const keys = known.map((name) => nameKey(name.replaceAll(";", " ")));
-  const absent = splitNames(settings.candidates).find((name) => !keys.includes(nameKey(name)));
-  return absent && `The mapping has no column for the candidate "${absent}", so nobody could vote for them.`;
 }
 
 /** Other programs refuse an empty table before they look at its mapping. */

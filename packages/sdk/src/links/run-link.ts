@@ -13,6 +13,7 @@ import type { RunParameters } from "../jobs/types.ts";
 import type { OpenedLink } from "../verify/read/read-link.ts";
 import { requireNoPrivateFilters } from "./link-notes.ts";
 import { getLinkDraw } from "./link-steps.ts";
+import type { LinkTableOptions } from "./package-link-job.ts";
 import { runLinkJob } from "./run-link-job.ts";
 import type { LinkChoice, RunLinkOptions, RunLinkOutput } from "./types.ts";
 
@@ -21,6 +22,8 @@ export type RunLinkParameters = LinkChoice &
   Pick<RunParameters, "options" | "maxTotal" | "secondPanel"> & {
     /** The content of the table, or of a BLT file. */
     readonly data: string | Uint8Array;
+    /** What you add to the link's rules. Readers are warned of whatever changes a ballot. */
+    readonly table?: LinkTableOptions | undefined;
   };
 
 const withNames = (names: object): z.ZodObject =>
@@ -30,6 +33,7 @@ const parametersSchema = z.strictObject({
   link: z.string(),
   shows: z.enum(["program", "everything"]).optional(),
   data: z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes"),
+  table: z.strictObject({ mapping: z.looseObject({}).optional(), encoding: z.string().optional() }).optional(),
   options: withNames(JOB_OPTIONS),
   maxTotal: z.bigint().optional(),
   secondPanel: z.boolean().optional(),
@@ -43,7 +47,7 @@ const optionsSchema = withNames(RUN_OPTIONS).extend({ confirmPlan: callback, onP
  * first. After a crash or an abort, the same call continues, and pays for no job twice.
  *
  * @throws FatalError `INVALID_OPTIONS`, `LINK_INVALID`, `LINK_RULES_DIFFER`, `LINK_FULL`, `TABLE_UNREADABLE`,
- *   `RUN_DECLINED`; RetryableError `LINK_NOT_FOUND`; what `runJob` throws.
+ *   `USAGE_PROGRAM` for an open question about the table, `RUN_DECLINED`; RetryableError `LINK_NOT_FOUND`; what `runJob` throws.
  */
 export async function runLink(
   client: JobClient,
@@ -52,7 +56,7 @@ export async function runLink(
 ): Promise<RunLinkOutput & { readonly warnings: readonly string[] }> {
   checkSchema("runLink", parametersSchema, parameters);
   checkSchema("runLink", optionsSchema, options, { second: parametersSchema });
-  const { link, shows, data, ...terms } = parameters;
+  const { link, shows, data, table, ...terms } = parameters;
 
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
@@ -63,8 +67,10 @@ export async function runLink(
       shows,
       warn,
       async load(opened, notes) {
-        await requireNoPrivateFilters(notes);
-        return { ...terms, ...(await loadJob(client, opened, typeof data === "string" ? utf8(data) : data)), warn };
+        if (table?.mapping === undefined) await requireNoPrivateFilters(notes);
+
+        const bytes = typeof data === "string" ? utf8(data) : data;
+        return { ...terms, ...(await loadJob(client, opened, bytes, table)), warn };
       },
     },
     options,
@@ -76,10 +82,11 @@ async function loadJob(
   { client, relays, confirmations = 1 }: JobClient,
   { announcement }: OpenedLink,
   data: Uint8Array,
+  table: LinkTableOptions | undefined,
 ): Promise<Omit<JobDraft, "options">> {
   // It imports the table reader, which a page with a link's rules doesn't need.
   const { packageLinkJob } = await import("./package-link-job.ts");
-  const pkg = await packageLinkJob(announcement, data);
+  const pkg = await packageLinkJob(announcement, data, table);
 
   const label = announcement.name.slice(0, MAX_LABEL);
   const draw = getLinkDraw(announcement);

@@ -9,6 +9,7 @@ import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./t
 const LOAD_OPTIONS: OptionNames<LoadContext> = {
   folder: true,
   isPublic: "boolean",
+  link: true,
   rehearse: "boolean",
   ask: true,
   confirmMapping: true,

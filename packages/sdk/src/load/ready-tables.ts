@@ -21,15 +21,16 @@ import {
   reviewMapping,
 } from "@quorate/tables/internal";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
+import { followLink } from "../programs/tables/follow-link.ts";
 import { describeQuestion, requireAnswered } from "../programs/tables/open-questions.ts";
 import { getFormatOptions } from "../programs/tables/record.ts";
+import { isSavedAs } from "../programs/tables/saved-encoding.ts";
 import { unlessRefused } from "../programs/tables/unless-refused.ts";
 import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../programs/tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
 import { listBallotWarnings, listCountWarnings } from "./ballot-warnings.ts";
 import { type LockedReading, listLockedReadings, withoutUnmatched } from "./locked-readings.ts";
 import { listMappingWarnings, listRulesWarnings } from "./mapping-warnings.ts";
-import { isSavedAs } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";
@@ -105,7 +106,11 @@ export async function withPreparedTables(
       : undefined;
     const answers = isExtra ? { settings } : (locked?.answers ?? typed);
     const asking = { file, answers, ask, spelling, refuse, advice };
-    const reading = await readForProgram(bytes, program, asking, { ...context, locked });
+    const reading = await readForProgram(bytes, program, asking, {
+      ...context,
+      locked,
+      link: isExtra ? undefined : context.link,
+    });
     if (mayBeLocked) lockedReadings.push(...listLockedReadings(reading, typed));
     const { cells: _cells, hidesColumns: _hidesColumns, ...result } = reading;
 
@@ -158,7 +163,7 @@ async function readForProgram(
   bytes: Uint8Array,
   program: Program,
   asking: AmbiguityOptions & { readonly answers: PrepareOptions },
-  { confirmMapping: confirm, locked }: LoadContext & { readonly locked: LockedReading | undefined },
+  { confirmMapping: confirm, locked, link }: LoadContext & { readonly locked: LockedReading | undefined },
 ): Promise<
   Omit<PreparedFile, "file" | "original"> & {
     readonly cells: Cells;
@@ -197,7 +202,7 @@ async function readForProgram(
       isConfirmed = true;
     }
 
-    const options = { ...given, mapping };
+    const options = link ? followLink(cells, program, link, { ...given, mapping }) : { ...given, mapping };
     return { ...prepareTable(cells, program, options), options, cells };
   });
   if (input === undefined) throw new Error("An unambiguous table always has an input.");

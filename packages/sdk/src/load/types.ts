@@ -3,6 +3,7 @@ import type { Program } from "@quorate/programs";
 import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../jobs/origins/fetch-origins.ts";
+import type { LinkedTable } from "../programs/tables/follow-link.ts";
 import type { MapTask } from "../programs/tasks/package-tasks.ts";
 
 /** A program and its inputs. Paths are relative to the working directory. */
@@ -108,4 +109,6 @@ export type LoadContext = LoadOptions & {
   readonly folder?: string | undefined;
   /** Whether everyone will read the package, so that the call has to name each of its own modules. */
   readonly isPublic?: boolean | undefined;
+  /** The link that the job is for. Its table may have other unused columns than the mapping. */
+  readonly link?: LinkedTable | undefined;
 };

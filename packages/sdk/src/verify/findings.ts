@@ -1,4 +1,5 @@
 // What a check can find, as codes with data. `wording/` has a text for each code.
+import type { ColumnUse } from "@quorate/tables/internal";
 import type { Address, Hex } from "viem";
 import type { Obstacle } from "../chain/origins/endpoints.ts";
 import type { Mismatch } from "../chain/origins/read-table.ts";
@@ -26,7 +27,7 @@ export type FailureData = MalformedData &
   Plain<"rulesUnprovable" | "rulesHiddenFiles" | "otherRules" | "otherEngine" | "otherArgs" | "notReady"> &
   Plain<"otherTableRules" | "privateFilter" | "tableRulesHidden"> &
   Plain<"tableHidden" | "otherTable" | "tableUnrecorded" | "tableUntrue" | "tableNoteUnreadable"> &
-  Plain<"ownCopy" | "tableEncoding" | "otherSecondVotes"> &
+  Plain<"ownCopy" | "tableEncoding" | "otherSecondVotes" | "otherTableClaims"> &
   // The chain.
   Plain<"noJob" | "noResult" | "otherResult" | "falseEvidence" | "evidenceContradicted" | "providersUnread"> &
   // A draw.
@@ -81,6 +82,8 @@ export type CaveatData = Plain<
   /** `settings` are a ready program's, as `name` or `name=value`. */
   rulesUnconfirmed: { topics: readonly RuleTopic[]; settings?: readonly string[] | undefined };
   otherColumns: { names: readonly string[] };
+  lateRules: { rules: readonly LateRule[] };
+  newColumns: { columns: readonly { readonly column: string; readonly couldBe: ColumnUse }[] };
   originUnchecked: { problem: OriginProblem; needsHolders: boolean };
   otherFiles: { files: readonly string[] };
   holders: { doubts: readonly HoldersDoubt[] };
@@ -91,6 +94,15 @@ export type CaveatData = Plain<
 
 /** What is wrong with the way that a table became a job's data. */
 export type TableDoubt = "tableGuessed" | "tableChosen" | "tableTotals" | "tableUnsafe" | "tableRows" | "privateFilter";
+
+/** A rule that wasn't announced, and that changes how ballots or rows are read. */
+export type LateRule = Coded<{
+  spelling: { text: string; meaning: string };
+  exemptId: { text: string };
+  direction: { layout: "ranks" | "reversed" };
+  voters: { column: string };
+  encoding: { encoding: string };
+}>;
 
 /** In what a table's reading can differ from the announced one. */
 export type TableTopic = "columns" | "filters" | "lines" | "spellings" | "exemptIds" | "options";

@@ -7,6 +7,19 @@ import { listChoices, settingTitle } from "./program-words.ts";
 
 /** Readers look for these, even where the organizer left them as they are. */
 const MAIN_SETTINGS: readonly string[] = ["seats", "method"];
+/** These decide a count as much as its settings do. */
+const MAIN_TABLE_RULES: readonly string[] = [
+  "tableTies",
+  "tableRanking",
+  "tableVoters",
+  "tableExempt",
+  "tableSpellings",
+];
+/** The build doesn't translate a default that is one lowercase word. */
+const DEFAULTS: ReadonlyMap<string, string> = new Map([
+  ["nobody", "Nobody"],
+  ["none", "None"],
+]);
 
 /** Everything that a link fixes. */
 export function LinkRules({ announcement }: { readonly announcement: LinkAnnouncement }): ReactNode {
@@ -14,14 +27,16 @@ export function LinkRules({ announcement }: { readonly announcement: LinkAnnounc
   const settings = listAnnouncedSettings(announcement);
   const main = settings.filter(({ name, isDefault }) => !isDefault || MAIN_SETTINGS.includes(name));
 
-  const toRow = ({ name, value }: (typeof settings)[number]): readonly [string, string] => {
+  const toRow = ({ name, value, isDefault }: (typeof settings)[number]): readonly [string, string] => {
     const [, label] = Object.entries(listChoices(program.name, name) ?? {}).find(([id]) => id === value) ?? [];
-    return [settingTitle(program.name, name), label ?? visibleText(value)];
+    const text = label ?? (isDefault ? DEFAULTS.get(value) : undefined) ?? visibleText(value);
+    return [settingTitle(program.name, name), text];
   };
-  const others = [
-    ...settings.filter((setting) => !main.includes(setting)).map(toRow),
-    ...listTableRules(announcement).map(({ label, text }) => [label, text] as const),
-  ];
+  const listTableRows = (isMain: boolean): readonly (readonly [string, string])[] =>
+    listTableRules(announcement)
+      .filter(({ id }) => MAIN_TABLE_RULES.includes(id) === isMain)
+      .map(({ label, text }) => [label, text]);
+  const others = [...settings.filter((setting) => !main.includes(setting)).map(toRow), ...listTableRows(false)];
 
   return (
     <div className={`stack ${styles.rules}`}>
@@ -29,6 +44,7 @@ export function LinkRules({ announcement }: { readonly announcement: LinkAnnounc
         rows={[
           ["Organizer's account", <code key="account">{requester}</code>],
           ...main.map(toRow),
+          ...listTableRows(true),
           ["Program", `${program.title} ${program.version}`],
         ]}
       />

@@ -35,6 +35,7 @@ export function toLinkFlags<Options extends ProgramOptions & DrawOptions>(
     keepLines: typed.keepLines ?? toFlags(table.keepLines),
     skipLines: typed.skipLines ?? toFlags(table.skipLines),
     isAnnounced: true,
+    announcedMapping: table.mapping,
     ...(draw && { announce: draw.name, seedFrom: draw.seedFrom }),
   };
   return { program, options };

@@ -95,8 +95,8 @@ function showPublished(
 }
 
 /** With the options that decide which data the job has, and where its result goes. */
-function describeCommand(argument: string, { data, origin, mapping, out }: RunFlags): string {
-  const flags = Object.entries({ data, origin, mapping, out }).flatMap(([name, value]) =>
+function describeCommand(argument: string, { data, origin, mapping, encoding, out }: RunFlags): string {
+  const flags = Object.entries({ data, origin, mapping, encoding, out }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, ...[value].flat().map((word) => shellWord(String(word)))],
   );
   return ["job run", shellWord(argument), ...flags].join(" ");

@@ -1,15 +1,22 @@
 import { canonicalJson } from "@quorate/core/internal";
 import { extraFiles, settingsOf } from "@quorate/programs/internal";
 import type { Hex } from "viem";
-import { listSkipHashes, normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
+import {
+  listSkipHashes,
+  type NewColumn,
+  normalizeChoices,
+  readTableRecord,
+  type TableChoices,
+} from "../tables/record.ts";
 import { getReadyProgram, type IdentifiedJob } from "./coverage.ts";
 import { addTableRules } from "./hash-rules.ts";
+import { listReverts, revertToLink } from "./late-rules.ts";
 
 /** What a rules hash says about a job's table. */
 export type TableCoverage = {
   /** The choices that give exactly that hash. The job has all of them. */
   readonly announced: TableChoices;
-  /** The job has no others, apart from what it says about the rows that it leaves out. */
+  /** The job has no others, apart from late rules, and what it says about the rows that it leaves out. */
   readonly isComplete: boolean;
 };
 
@@ -17,26 +24,44 @@ export type TableCoverage = {
  * Recomputes a required hash from a job's own choices. Part of a hash never counts.
  *
  * @param base The hash of its other rules.
+ * @param linked The choices behind that hash, if a link shows them.
  * @returns Undefined if the job has other rules, or doesn't show them.
  */
-export function findTableCoverage(job: IdentifiedJob, base: Hex, wanted: string): TableCoverage | undefined {
-  const { choices, options } = readChoices(job);
+export function findTableCoverage(
+  job: IdentifiedJob,
+  base: Hex,
+  wanted: string,
+  linked?: TableChoices,
+): TableCoverage | undefined {
+  const { choices, options, newColumns } = readChoices(job);
+  const candidates = listReverts(choices, linked && revertToLink(linked, newColumns)).flatMap((revert) =>
+    listCoverages(revert(choices), revert(options)),
+  );
+
+  return candidates
+    .toSorted((a, b) => Number(b.isComplete) - Number(a.isComplete))
+    .find(({ announced }) => addTableRules(base, announced) === wanted);
+}
+
+function listCoverages(choices: TableChoices, options: TableChoices): readonly TableCoverage[] {
   const { keepLines, skipLines, ...anyLines } = choices;
 
   // An announcement can leave open the answers about one file, those given after the job began, or all.
   const partial = [anyLines, withoutFileAnswers(choices), ...(followsOptions(choices, options) ? [options] : []), {}];
-  return [choices, ...partial]
-    .flatMap((each) => listStatements(each).map((announced) => ({ announced, isComplete: each === choices })))
-    .find(({ announced }) => addTableRules(base, announced) === wanted);
+  return [choices, ...partial].flatMap((each) =>
+    listStatements(each).map((announced) => ({ announced, isComplete: each === choices })),
+  );
 }
 
 /** The choices about a job's main table, and the options that it was loaded with. */
-export function readChoices(job: IdentifiedJob): Record<"choices" | "options", TableChoices> {
+export function readChoices(
+  job: IdentifiedJob,
+): Record<"choices" | "options", TableChoices> & { readonly newColumns: readonly NewColumn[] | undefined } {
   const { options = {}, tables = [] } = readTableRecord(job) ?? {};
   const extras = extraFiles(getReadyProgram(job), settingsOf(job.program.args)).map(({ file }) => file);
   const main = [...job.files.keys()].find((name) => name !== job.program.file && !extras.includes(name));
-  const choices = main === undefined ? options : (tables.find(({ file }) => file === main)?.choices ?? {});
-  return { choices, options };
+  const table = tables.find(({ file }) => file === main);
+  return { choices: main === undefined ? options : (table?.choices ?? {}), options, newColumns: table?.newColumns };
 }
 
 /** A hash needn't say what filters skip, or how the file ends. Rows that are left out that way then get a caveat. */

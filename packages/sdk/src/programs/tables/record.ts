@@ -1,7 +1,14 @@
 // What a job says about the tables that its data was made from. It travels as the package's data note.
 import { FatalError, type Package, readDataNote, readJson, utf8 } from "@quorate/core/internal";
 import { normalizeName } from "@quorate/programs/internal";
-import type { LEFT_OUT_REASONS, LineFilter, PrepareOptions, ReadOptions, TableMapping } from "@quorate/tables/internal";
+import type {
+  ColumnUse,
+  LEFT_OUT_REASONS,
+  LineFilter,
+  PrepareOptions,
+  ReadOptions,
+  TableMapping,
+} from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import * as z from "zod";
 
@@ -36,7 +43,18 @@ export type RecordedTable = {
   readonly reasons?: Readonly<Partial<Record<LeftOutReason, number>>> | undefined;
   /** The choices that weren't applied, because this file was saved differently and shows its own. */
   readonly stale?: readonly StaleAnswer[] | undefined;
+  /** Set if its unused columns aren't its link's. It's empty if some are only gone. */
+  readonly newColumns?: readonly NewColumn[] | undefined;
+  /** The spellings and exempt IDs that changed no ballot. */
+  readonly idleRules?: readonly string[] | undefined;
+  /** Set if most of the rows have one ID. It doesn't say which. */
+  readonly sharedId?: { readonly count: number; readonly rows: number } | undefined;
+  /** How many rows have an exempt ID. */
+  readonly exemptRows?: number | undefined;
 };
+
+/** An unused column that a link didn't announce. Without `couldBe`, it can't matter. */
+export type NewColumn = { readonly column: string; readonly couldBe?: ColumnUse | undefined };
 
 /** The name of a reason to leave out a line. */
 export type LeftOutReason = keyof typeof LEFT_OUT_REASONS;
@@ -126,6 +144,12 @@ const recordSchema = z.strictObject({
       leftOut: count,
       reasons: z.partialRecord(z.enum(REASONS), count).optional(),
       stale: z.array(z.enum(["encoding", "decimal", "dates"])).optional(),
+      newColumns: z
+        .array(z.strictObject({ column: text, couldBe: z.enum(["weight", "filter", "voter"]).optional() }))
+        .optional(),
+      idleRules: texts.optional(),
+      sharedId: z.strictObject({ count, rows: count }).optional(),
+      exemptRows: count.optional(),
     }),
   ),
 });
@@ -255,8 +279,10 @@ export function serializeRecord(record: TableRecord): string {
 }
 
 function needsFourthVersion({ options, tables }: TableRecord): boolean {
-  return [options, ...tables.map(({ choices }) => choices)].some(
-    ({ spellings, exemptIds, ranking }) => (spellings ?? exemptIds ?? ranking?.separator) !== undefined,
+  const hasRule = ({ spellings, exemptIds, ranking }: TableChoices): boolean =>
+    (spellings ?? exemptIds ?? ranking?.separator) !== undefined;
+  return (
+    hasRule(options) || tables.some(({ choices, newColumns, sharedId }) => hasRule(choices) || newColumns || sharedId)
   );
 }
 

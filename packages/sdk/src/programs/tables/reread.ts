@@ -9,6 +9,7 @@ import {
   expectTable,
   findColumn,
   findEncodingDoubt,
+  matchHeading,
   neededColumns,
   openText,
   type PrepareOptions,
@@ -43,6 +44,9 @@ export type RereadTable = PreparedFile & {
   readonly hasDataInTitle: boolean;
   readonly cells: Cells;
 };
+
+/** How a stored job's table may have been read differently from today. */
+type StoredReading = { readonly hasStarredTotals?: boolean; readonly hasUnreadTimes?: boolean };
 
 /**
  * Reads an original as the job says, or else as the table reader proposes. A draw's names may be saved in any way.
@@ -103,8 +107,13 @@ async function reread(
   encoding?: string,
 ): Promise<RereadTable | undefined> {
   // A stored job may lack every row with asterisks. Naming those rows tells the reader more than a refusal would.
-  for (const hasStarredTotals of [undefined, true]) {
-    const read = await unlessRefused(() => readAsClaimed(table, original, claimed, hasStarredTotals, encoding));
+  const readings: readonly StoredReading[] = [
+    {},
+    { hasStarredTotals: true },
+    ...(claimed?.choices.time === undefined ? [] : [{ hasUnreadTimes: true }]),
+  ];
+  for (const reading of readings) {
+    const read = await unlessRefused(() => readAsClaimed(table, original, claimed, reading, encoding));
     const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;
     if ([read?.input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return read;
   }
@@ -115,7 +124,7 @@ async function readAsClaimed(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
-  hasStarredTotals: boolean | undefined,
+  { hasStarredTotals, hasUnreadTimes }: StoredReading,
   encoding: string | undefined,
 ): Promise<RereadTable | undefined> {
   const { choices, stale = [] } = claimed ?? {};
@@ -136,12 +145,20 @@ async function readAsClaimed(
   if (choices && mapping && !isRecordedAs(mapping, choices)) return undefined;
 
   const alwaysCopy = !equalBytes(original, table.bytes);
-  const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
+  const timed = hasUnreadTimes ? withoutSpacedTimes(cells, choices?.time ?? "") : cells;
+  const { input } = prepareTable(timed, table.program, { ...options, mapping, alwaysCopy });
   if (input === undefined) return undefined;
 
   // A voter could type a title's text, so only a candidate or a rank counts there.
   const isMisplaced = input.ballots?.hasBallotInTitle ?? hasDataInTitle(cells, input.report);
   return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced };
+}
+
+/** A stored count may have voided a voter's ballots because it couldn't read `3:04:05 p. m.`. */
+function withoutSpacedTimes(table: Cells, column: string): Cells {
+  const place = table.columns.indexOf(matchHeading(column, table.columns));
+  const hide = (cell: string, at: number): string => (at === place && /[ap]\.?\s+m/i.test(cell) ? "?" : cell);
+  return { ...table, rows: table.rows.map((row) => ({ ...row, cells: row.cells.map(hide) })) };
 }
 
 function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {

@@ -7,6 +7,7 @@ import {
   isPlainReading,
   type LeftOutReason,
   listSkipHashes,
+  type NewColumn,
   NO_ORIGINAL,
   REASONS,
   type RecordedTable,
@@ -22,8 +23,8 @@ export type PreparedFile = {
   /** Its name in the package. */
   readonly file: string;
   readonly original: Uint8Array;
-  /** All that `prepareTable` was given. */
-  readonly options: PrepareOptions;
+  /** All that `prepareTable` was given, and what `followLink` found. */
+  readonly options: PrepareOptions & { readonly newColumns?: readonly NewColumn[] | undefined };
   readonly input: NonNullable<PreparedTable["input"]>;
   /** The mapping's encoding wasn't applied. */
   readonly hasOtherEncoding?: boolean | undefined;
@@ -51,6 +52,19 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
     leftOut: report.leftOut.length,
     reasons: report.leftOut.length === 0 ? undefined : reasons,
     stale: stale.length === 0 ? undefined : stale,
+    newColumns: options.newColumns,
+    ...describeBallots(input),
+  };
+}
+
+function describeBallots({
+  ballots,
+}: PreparedFile["input"]): Pick<RecordedTable, "idleRules" | "sharedId" | "exemptRows"> {
+  const { idleRules = [], sharedId, exemptRows } = ballots ?? {};
+  return {
+    idleRules: idleRules.length === 0 ? undefined : idleRules.toSorted(),
+    sharedId: sharedId && { count: sharedId.count, rows: sharedId.rows },
+    exemptRows: exemptRows || undefined,
   };
 }
 
@@ -81,7 +95,7 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
 
   const isAsItIs =
     files.every(({ input }) => input.isReadable) &&
-    tables.every(({ choices }) => isPlainReading(choices) && !choices.privateFilters);
+    tables.every(({ choices, newColumns }) => isPlainReading(choices) && !choices.privateFilters && !newColumns);
   if (isPlainReading(options) && isAsItIs) return undefined;
 
   return serializeRecord({ options, tables });

@@ -84,10 +84,26 @@ test("shows what each filter keeps and skips", () => {
 
   assert.deepEqual(
     rules.map(({ id }) => id),
-    ["tableColumns", "tableFilter", "tableSkipped"],
+    ["tableTies", "tableColumns", "tableVoters", "tableFilter", "tableSkipped"],
   );
   assert.match(rules.at(-1)?.text ?? "", /^.Status. = .Test.$/);
-  assert.deepEqual(listTableRules(ELECTION), []);
+  assert.deepEqual(listTableRules(RAFFLE), []);
+});
+
+test("says which ballot counts, who leaves first, and how ballots are read", () => {
+  const describe = (changes?: Partial<TableMapping>): string =>
+    listTableRules({ ...ELECTION, mapping: changes && { ...MAPPING, ...changes } })
+      .map(({ text }) => text)
+      .join("\n");
+
+  assert.match(describe(), /leaves first\.\nEvery row counts, even a voter's second one\.$/);
+  assert.match(describe({}), /"ID" identifies voters\. .* conflicting ones are all void/);
+  assert.match(describe({ time: "At" }), /latest ballot counts, going by "At"/);
+  assert.match(describe({ ranking: { layout: "reversed", columns: ["Ada"] } }), /1 is the worst rank: "Ada"/);
+  assert.match(
+    describe({ spellings: { Ada: ["A."], overvote: ["over"] } }),
+    /"A\." counts as "Ada"; "over" counts as several choices at one rank/,
+  );
 });
 
 test("only a link without a mapping leaves weights open by saying how they're shown", async () => {

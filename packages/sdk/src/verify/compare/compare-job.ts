@@ -2,6 +2,8 @@
 import type { Package } from "@quorate/core";
 import { hasOrigins, needsTokenHistory } from "../../chain/origins/variables.ts";
 import type { IdentifiedJob } from "../../programs/rules/coverage.ts";
+import type { TableChoices } from "../../programs/tables/record.ts";
+import { toChoices } from "../../programs/tables/write-record.ts";
 import { type Caveat, type Failure, incomparable, isFailure, refused } from "../findings.ts";
 import type { CertificateAccepts } from "../parse/accepts.ts";
 import type { ShownJob } from "../parse/parse-job.ts";
@@ -36,8 +38,9 @@ export async function compareJob(shown: ShownJob, { accepts, link }: Requirement
   const { pkg, program, isWhole } = shown;
   const announced = link && { rules: getRequiredRules(link, isWhole), requester: link.announcement.requester };
   const required = { ...accepts, ...announced };
+  const linked = link && toChoices(link.announcement, []);
 
-  const rules = findUnmetRequirement(required, shown) ?? (await compareRulesWithTable(required, shown));
+  const rules = findUnmetRequirement(required, shown) ?? (await compareRulesWithTable(required, shown, linked));
   if (isFailure(rules)) return link === undefined ? rules : explainDifference(link, shown, rules);
 
   const job = isWhole ? rules.job && { ...(pkg as Package), program: rules.job.program } : undefined;
@@ -50,7 +53,10 @@ export async function compareJob(shown: ShownJob, { accepts, link }: Requirement
 
   const doubts = new Set([...tables.doubts, ...(columns?.isInDoubt ? (["tableUnsafe"] as const) : [])]);
   const names = columns?.differing ?? listUnhashedWeights(rules, tables);
-  const tableCaveats: Caveat[] = [...doubts].map((code) => ({ code }));
+  const tableCaveats: Caveat[] = [
+    ...[...doubts].map((code) => ({ code })),
+    ...tables.tables.flatMap(({ late }) => late),
+  ];
   if (names.length > 0) tableCaveats.push({ code: "otherColumns", names });
 
   const hasOrigin = pkg !== undefined && hasOrigins(pkg.manifest);
@@ -67,14 +73,18 @@ export async function compareJob(shown: ShownJob, { accepts, link }: Requirement
 }
 
 /** A hash can cover a filter that the job keeps private. The reader's table then has its values. */
-async function compareRulesWithTable(accepts: CertificateAccepts, shown: ShownJob): Promise<ComparedRules | Failure> {
-  const rules = compareRules(accepts, shown);
+async function compareRulesWithTable(
+  accepts: CertificateAccepts,
+  shown: ShownJob,
+  linked: TableChoices | undefined,
+): Promise<ComparedRules | Failure> {
+  const rules = compareRules(accepts, shown, linked);
   if (!isFailure(rules) || rules.code !== "privateFilter" || accepts.table === undefined) return rules;
 
   const { compareTables, revealFilters } = await loadTables();
   const job = { ...shown.pkg, program: shown.program } as IdentifiedJob;
   const pkg = await revealFilters(job, accepts.table, accepts.encoding);
-  const revealed = compareRules(accepts, { ...shown, pkg });
+  const revealed = compareRules(accepts, { ...shown, pkg }, linked);
   if (!isFailure(revealed)) return revealed;
 
   const tables = await compareTables({ job, published: accepts.table, encoding: accepts.encoding });

@@ -5,6 +5,7 @@ import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs/i
 import { getAddress, type Hex, isAddressEqual } from "viem";
 import { hashAnnouncement } from "../../programs/rules/announcement.ts";
 import { type IdentifiedJob, listDecidingSettings } from "../../programs/rules/coverage.ts";
+import { revertToLink } from "../../programs/rules/late-rules.ts";
 import { readChoices } from "../../programs/rules/table-rules.ts";
 import { listSkipHashes, normalizeChoices, type TableChoices } from "../../programs/tables/record.ts";
 import { toChoices } from "../../programs/tables/write-record.ts";
@@ -118,8 +119,11 @@ function listDifferingTopics(announcement: LinkAnnouncement, job: IdentifiedJob)
     ...normalizeChoices(choices),
     skipHashes: listSkipHashes(choices),
   });
-  const announced = spell(toChoices(announcement, []));
-  const given = spell(readChoices(job).choices);
+  const linked = toChoices(announcement, []);
+  const { choices, newColumns } = readChoices(job);
+  const announced = spell(linked);
+  const encoding = linked.encoding && choices.encoding;
+  const given = spell({ ...revertToLink(linked, newColumns)(choices), encoding });
 
   const names = Object.keys({ ...announced, ...given });
   const differing = names.filter(

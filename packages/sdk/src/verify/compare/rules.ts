@@ -11,6 +11,7 @@ import {
   getRulesHash,
 } from "../../programs/rules/hash-rules.ts";
 import { findTableCoverage, readChoices, type TableCoverage } from "../../programs/rules/table-rules.ts";
+import type { TableChoices } from "../../programs/tables/record.ts";
 import { type Caveat, type Failure, incomparable, refused } from "../findings.ts";
 import type { CertificateAccepts } from "../parse/accepts.ts";
 import type { ShownJob } from "../parse/parse-job.ts";
@@ -29,8 +30,16 @@ export type ComparedRules = {
   readonly tableCoverage?: TableCoverage | undefined;
 };
 
-/** Compares a job's rules with what a reader requires. */
-export function compareRules(accepts: CertificateAccepts, shown: ShownJob): ComparedRules | Failure {
+/**
+ * Compares a job's rules with what a reader requires.
+ *
+ * @param linked How the link that stands for `accepts.rules` reads its table.
+ */
+export function compareRules(
+  accepts: CertificateAccepts,
+  shown: ShownJob,
+  linked?: TableChoices,
+): ComparedRules | Failure {
   const { pkg, program, isWhole } = shown;
 
   // The verdict already says that such a program could have printed anything.
@@ -56,7 +65,7 @@ export function compareRules(accepts: CertificateAccepts, shown: ShownJob): Comp
   const found = { job, hash: isHashable ? addTableRules(base, choices) : undefined, isReadingHidden };
   if (wanted === undefined) return { ...found, accepts };
 
-  const tableCoverage = hasTable ? findTableCoverage(job, base, wanted) : undefined;
+  const tableCoverage = hasTable ? findTableCoverage(job, base, wanted, linked) : undefined;
   if (wanted !== base && tableCoverage === undefined) {
     if (!differsOnlyInTable(base, wanted)) return refused({ code: "otherRules" });
     if (isReadingHidden) return incomparable({ code: "tableRulesHidden" });

@@ -28,7 +28,8 @@ import {
   withFilterValues,
 } from "../../programs/tables/reread.ts";
 import { recordTable } from "../../programs/tables/write-record.ts";
-import { type Failure, incomparable, isFailure, refused, type TableDoubt } from "../findings.ts";
+import { type Caveat, type Failure, incomparable, isFailure, refused, type TableDoubt } from "../findings.ts";
+import { hasUntrueClaims, listLateCaveats } from "./late-rules.ts";
 
 /** How one of a job's files came from a table. */
 export type ComparedTable = {
@@ -43,7 +44,11 @@ export type ComparedTable = {
   readonly choices: TableChoices;
   /** Undefined unless it's a count that knows its voters. */
   readonly secondVotes: Readonly<Record<"replaced" | "voided", number>> | undefined;
+  /** Whether it's for a count that is told its candidates. */
+  readonly isCount: boolean;
   readonly doubts: readonly TableDoubt[];
+  /** About what the job adds to its announcement. */
+  readonly late: readonly Caveat[];
 };
 
 /** What a check found out about a job's tables. */
@@ -149,6 +154,10 @@ async function compareTable(
   if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified))
     return refused({ code: "otherSecondVotes" });
 
+  const claims = claimed && { table, claimed, read };
+  if (claims && read && verified && hasUntrueClaims(claims, read, verified))
+    return refused({ code: "otherTableClaims" });
+
   const inspected = verified === undefined ? await inspectData(table, claimed?.choices, claimed?.rows) : undefined;
   const known = verified ?? claimed;
   const choices = (claimed ?? verified)?.choices ?? { ignore: inspected?.ignore ?? [] };
@@ -184,7 +193,9 @@ async function compareTable(
     verified,
     choices: withOptionalColumns(choices, inspected, table),
     secondVotes: knowsVoters ? countSecondVotes(known) : undefined,
+    isCount: takesCandidates(table.program),
     doubts: doubts.filter((doubt) => doubt !== undefined),
+    late: claims === undefined ? [] : [...listLateCaveats(claims, coverage?.announced)],
   };
 }
 

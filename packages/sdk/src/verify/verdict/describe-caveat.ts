@@ -3,6 +3,7 @@ import type { PlainCaveats } from "../wording/caveats.ts";
 import { type CaveatWords, getText } from "../wording/texts.ts";
 import type { CertificateWording } from "../wording/wording.ts";
 import { describeDoubts } from "./describe-draw.ts";
+import { describeLateRules, describeNewColumns } from "./describe-late-rules.ts";
 import { describeHoldersDoubts, describeOriginProblem } from "./describe-origins.ts";
 
 /** The codes that are a category of their own. */
@@ -45,6 +46,8 @@ const CATEGORIES: Readonly<Record<Exclude<keyof CaveatData, OwnId>, Category>> =
   tableRows: { id: "typedChoice", reason: "tableRows" },
   privateFilter: { id: "typedChoice", reason: "tableRows" },
   otherColumns: { id: "typedChoice", reason: "otherColumns" },
+  lateRules: { id: "typedChoice", reason: "lateRules" },
+  newColumns: { id: "typedChoice", reason: "newColumns" },
   otherFiles: { id: "originPartial" },
   holders: { id: "originPartial" },
   openRecipe: { id: "originPartial", reason: "originUnconfirmed" },
@@ -75,6 +78,10 @@ function getWords(caveat: Caveat, wording: CertificateWording, drawWords: string
       const toWords = caveat.needsHolders ? caveats.holdersUnchecked : caveats.originUnchecked;
       return toWords(describeOriginProblem(caveat.problem, origin));
     }
+    case "lateRules":
+      return caveats.lateRules(describeLateRules(caveat.rules, wording.tables));
+    case "newColumns":
+      return caveats.newColumns(describeNewColumns(caveat.columns, wording.tables));
     case "holders":
       return caveats.holders(describeHoldersDoubts(caveat.doubts, origin));
     case "draw": {

@@ -1,4 +1,5 @@
 import { type Package, type Request, visibleText } from "@quorate/core/internal";
+import { getSettingName, programOfHash } from "@quorate/programs/internal";
 import { getAddress } from "viem";
 import { listOwnVariables } from "../../chain/origins/variables.ts";
 import type { IdentifiedProgram } from "../../programs/identify/identify-program.ts";
@@ -26,7 +27,7 @@ export function listFacts(
   const variables = program.kind === "ready" ? [] : listOwnVariables(pkg?.manifest);
   const texts: Readonly<Record<JobFact, string>> = {
     program: describeProgram(program, wording),
-    settings: quoteAll("args" in program ? program.args : args),
+    settings: quoteAll("args" in program ? listArguments(program) : args),
     environment: quoteAll(variables.map(([name, value]) => `${name}=${value}`)),
     stdin,
     tasks: tasks.length === 0 ? "" : String(tasks.length),
@@ -78,7 +79,8 @@ export function listRuleFacts(
 
 /** Whether a required hash leaves nothing open about a job's table. */
 function isTableSettled({ rules, tables }: ComparedJob): boolean {
-  return !rules.isReadingHidden && rules.tableCoverage?.isComplete !== false && tables.doubts.length === 0;
+  const hasCaveat = tables.doubts.length > 0 || tables.tables.some(({ late }) => late.length > 0);
+  return !rules.isReadingHidden && rules.tableCoverage?.isComplete !== false && !hasCaveat;
 }
 
 function describeProgram(program: IdentifiedProgram, { programs, readyProgram }: CertificateWording): string {
@@ -93,6 +95,14 @@ function describeProgram(program: IdentifiedProgram, { programs, readyProgram }:
 }
 
 /** On one line, and quoted so that one value can't pass for two, or for a line of the verdict. */
+/** A ready program's settings have the names that people type, such as `winners` for `seats`. */
+function listArguments(program: Extract<IdentifiedProgram, { args: unknown }>): readonly string[] {
+  const ready = program.kind === "ready" ? programOfHash(program.sha256) : undefined;
+  if (ready === undefined) return program.args;
+
+  return program.args.map((argument) => argument.replace(/^[^=]+(?==)/, (name) => getSettingName(ready, name)));
+}
+
 function quoteAll(values: readonly string[]): string {
   return values.map((value) => (/^[\w=.,:/@+-]+$/.test(value) ? value : visibleText(JSON.stringify(value)))).join(" ");
 }

@@ -1,32 +1,36 @@
 import { visibleText } from "@quorate/core/internal";
 import { sha256 } from "viem";
-import { describeChoices, quote } from "../../programs/tables/describe-choices.ts";
+import { quote } from "../../programs/tables/describe-choices.ts";
 import { NO_ORIGINAL, REASONS, type RecordedTable } from "../../programs/tables/record.ts";
 import { listReasons, type PreparedFile } from "../../programs/tables/write-record.ts";
 import type { ComparedTable } from "../compare/tables.ts";
 import type { TableFact, TableWording } from "../wording/tables.ts";
 import type { CertificateFact } from "./describe-job.ts";
+import { describeReading } from "./describe-reading.ts";
 
 /** Keeps a verdict readable. The sum of the rows still has the others. */
 const MAX_LISTED = 200;
 
 /** The lines that say how a table was read. */
 export function listTableFacts(table: ComparedTable, wording: TableWording): readonly CertificateFact<string>[] {
-  const { extraFile, claimed, read, verified, choices, secondVotes } = table;
+  const { extraFile, claimed, read, verified, choices, secondVotes, isCount } = table;
   const known = verified ?? claimed;
   const describeVotes = wording.secondVotes[verified === undefined ? "stated" : "checked"];
 
   const texts = {
     tableOriginal: describeOriginal(table, wording),
-    ...describeChoices(choices, claimed?.stale),
+    ...describeReading(choices, { isCount, stale: claimed?.stale }, wording),
+    tableNewColumns: claimed?.newColumns?.map(({ column }) => quote(column)).join(", "),
     tableRows: known ? describeRows(known, wording) : "",
     tableSecondVotes: secondVotes ? describeVotes(secondVotes.replaced, secondVotes.voided) : "",
+    tableSharedId: known?.sharedId && wording.sharedId(known.sharedId.count, known.sharedId.rows),
+    tableExemptRows: known && choices.exemptIds?.length ? String(known.exemptRows ?? 0) : "",
     tableLeftOut: read ? describeLeftOut(read, wording) : "",
   };
   const suffix = extraFile === undefined ? "" : ` (${extraFile})`;
-  return Object.entries(texts)
-    .filter(([, text]) => text !== "")
-    .map(([id, text]) => ({ id, label: wording.facts[id as TableFact] + suffix, text: visibleText(text) }));
+  return Object.entries(texts).flatMap(([id, text]) =>
+    text ? { id, label: wording.facts[id as TableFact] + suffix, text: visibleText(text) } : [],
+  );
 }
 
 function describeOriginal({ claimed, read }: ComparedTable, { original }: TableWording): string {

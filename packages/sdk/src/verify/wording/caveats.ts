@@ -1,7 +1,14 @@
 import type { CaveatData } from "../findings.ts";
 import type { CaveatWords, Texts } from "./texts.ts";
 
-type Composed = "programUnidentified" | "rulesUnconfirmed" | "originUnchecked" | "holders" | "draw";
+type Composed =
+  | "programUnidentified"
+  | "rulesUnconfirmed"
+  | "originUnchecked"
+  | "holders"
+  | "draw"
+  | "lateRules"
+  | "newColumns";
 
 /** The caveats whose text only needs their own data. */
 export type PlainCaveats = Omit<CaveatData, Composed>;
@@ -101,6 +108,18 @@ export const caveatWording: CaveatWording = {
     clause: `the data has the column ${names.join(", ")}, which wasn't announced`,
     words:
       "Such a column can give some rows more weight than others, and only a link can announce it. Look at the data.",
+  }),
+  lateRules: (rules) => ({
+    label: "rules added later",
+    clause: `the organizer chose rules that weren't announced (${rules})`,
+    words:
+      "They were chosen when the data was known, and can change the result. Judge whether each is fair, and check with the original table.",
+  }),
+  newColumns: (columns) => ({
+    label: "column not announced",
+    clause: `the table has unused columns that weren't announced (${columns})`,
+    words:
+      "The result doesn't use them, although they could say whose rows count, or how much. Ask the organizer what they are.",
   }),
 
   otherFiles: ({ files }) => ({

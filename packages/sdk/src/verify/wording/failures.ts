@@ -47,6 +47,7 @@ export const failureWording: FailureWording = {
   tableEncoding:
     "Your table isn't UTF-8, and the job doesn't say its encoding. State the one that spells its names right, such as windows-1252: with --encoding, as accepts.encoding in code, or in the app's comparison.",
   ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",
+  otherTableClaims: "Your table contradicts what the organizer states about its spellings, IDs or new columns.",
   otherSecondVotes: "Your table has another number of second votes than the organizer states.",
 
   chainUnread: ({ detail }) =>

@@ -1,9 +1,20 @@
+import type { ColumnUse } from "@quorate/tables/internal";
 import type { LeftOutReason } from "../../programs/tables/record.ts";
 
 /** The lines that say how a table was read. */
 export type TableFact =
   | "tableOriginal"
+  | "tableRanking"
   | "tableColumns"
+  | "tableVoters"
+  | "tableUnique"
+  | "tableExempt"
+  | "tableSpellings"
+  | "tableNewColumns"
+  | "tableDates"
+  | "tableSharedId"
+  | "tableExemptRows"
+  | "tableTies"
   | "tableIgnored"
   | "tableFilter"
   | "tablePicked"
@@ -23,13 +34,37 @@ export type TableWording = {
   /** Each follows a count or a line. */
   readonly reasons: Readonly<Record<LeftOutReason, string>>;
   readonly secondVotes: Readonly<Record<"stated" | "checked", (replaced: number, voided: number) => string>>;
+  sharedId(count: number, rows: number): string;
+  readonly ties: string;
+  readonly dates: Readonly<Record<"dmy" | "mdy", string>>;
+  more(count: number): string;
+  // The arguments of these are quoted already.
+  readonly layouts: Readonly<Record<"ranks" | "reversed", (columns: string) => string>> & {
+    list(column: string, separator: string): string;
+  };
+  readonly voters: { readonly everyRow: string; once(id: string): string; latest(id: string, time: string): string };
+  readonly spelling: Readonly<Record<"name" | "rank", (text: string, meaning: string) => string>> &
+    Readonly<Record<"overvote" | "undervote", (text: string) => string>>;
+  readonly late: Readonly<Record<"ranks" | "reversed", string>> &
+    Readonly<Record<"exemptId" | "voters" | "encoding", (text: string) => string>>;
+  readonly couldBe: Readonly<Record<ColumnUse, (column: string) => string>>;
 };
 
 /** The English texts. */
 export const tableWording: TableWording = {
   facts: {
     tableOriginal: "Original table",
+    tableRanking: "Ballots",
     tableColumns: "Columns used",
+    tableVoters: "Which ballot counts",
+    tableUnique: "No value twice in",
+    tableExempt: "Every row counts with the ID",
+    tableSpellings: "Other spellings",
+    tableNewColumns: "Columns that weren't announced",
+    tableDates: "Dates",
+    tableSharedId: "Shared ID",
+    tableExemptRows: "Rows with such an ID",
+    tableTies: "In a tie",
     tableIgnored: "Columns left out",
     tableFilter: "Only rows with",
     tablePicked: "Rows picked by",
@@ -65,5 +100,39 @@ export const tableWording: TableWording = {
     stated: (replaced, voided) =>
       `${replaced} replaced and ${voided} void, says the organizer. Only a check with the original table proves it.`,
     checked: (replaced, voided) => `${replaced} replaced and ${voided} void, as in your table.`,
+  },
+  sharedId: (count, rows) => `${count} of ${rows} rows have the same ID, so at most one of those counts.`,
+  ties: "Of the tied candidates, the one who comes first in the order for ties leaves first.",
+  dates: { dmy: "The day comes before the month.", mdy: "The month comes before the day." },
+  more: (count) => `and ${count} more`,
+  layouts: {
+    ranks: (columns) => `Each candidate has a column, and 1 is the best rank: ${columns}`,
+    reversed: (columns) => `Each candidate has a column, and 1 is the worst rank: ${columns}`,
+    list: (column, separator) =>
+      `${column} has the whole ballot, best choice first, with ${separator} between the names.`,
+  },
+  voters: {
+    everyRow: "Every row counts, even a voter's second one.",
+    once: (id) => `${id} identifies voters. A voter's identical ballots count once, and conflicting ones are all void.`,
+    latest: (id, time) =>
+      `${id} identifies voters. A voter's latest ballot counts, going by ${time}. If it's unclear which of two different ones is later, all of theirs are void.`,
+  },
+  spelling: {
+    name: (text, meaning) => `${text} counts as ${meaning}`,
+    rank: (text, meaning) => `${text} counts as rank ${meaning}`,
+    overvote: (text) => `${text} counts as several choices at one rank`,
+    undervote: (text) => `${text} counts as a skipped rank`,
+  },
+  late: {
+    ranks: "1 is the best rank",
+    reversed: "1 is the worst rank",
+    exemptId: (text) => `every row with the ID ${text} counts`,
+    voters: (text) => `${text} identifies voters`,
+    encoding: (text) => `the file's text encoding is ${text}`,
+  },
+  couldBe: {
+    weight: (column) => `${column} could be a weight`,
+    filter: (column) => `${column} could say which rows count`,
+    voter: (column) => `${column} could identify voters`,
   },
 };

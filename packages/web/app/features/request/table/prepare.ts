@@ -61,13 +61,18 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   const plain = useSheet(!isReady && isWaiting ? first : undefined, draft.reading);
   const table = isReady ? first : undefined;
   const { example, published, reading, columns, mapped, args } = draft;
+  // What else a draft notes about its link mustn't make the table be read again.
+  const [hasLink, announced] = [draft.link !== undefined, draft.link?.mapping];
+  const link = useMemo(() => (hasLink ? { mapping: announced } : undefined), [hasLink, announced]);
   const totalLine = getTotalLine(draft);
   const open = useMemo(
     () =>
       table &&
       (() =>
-        import("./sheet.ts").then(({ openSheet }) => openSheet(table, { example, published, reading }, totalLine))),
-    [table, example, published, reading, totalLine],
+        import("./sheet.ts").then(({ openSheet }) =>
+          openSheet(table, { example, published, reading, link }, totalLine),
+        )),
+    [table, example, published, reading, link, totalLine],
   );
   const { value: opened, problem } = useRead(open);
   const key = opened?.keyOf(args);

@@ -9,8 +9,10 @@ import {
 } from "@quorate/programs/internal";
 import {
   encodeTableRecord,
+  followLink,
   getFormatOptions,
   isPlainReading,
+  isSavedAs,
   readProgram,
   sortBallots,
   withoutTotalLine,
@@ -38,7 +40,7 @@ import {
   toFileLines,
   writeTable,
 } from "@quorate/tables/internal";
-import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
+import type { DraftFile, DraftFiles, DraftLink, RequestDraft } from "../draft.ts";
 
 /** A row that could be data or a total becomes a question. */
 const ASKING = { columns: [], canAsk: true } as const;
@@ -107,6 +109,10 @@ export type OpenSheet = {
   ): ReadyTable;
 };
 
+type SheetSource = Pick<RequestDraft, "example" | "published" | "reading"> & {
+  readonly link?: Pick<DraftLink, "mapping"> | undefined;
+};
+
 /**
  * Reads a table for a ready program.
  *
@@ -114,7 +120,7 @@ export type OpenSheet = {
  */
 export async function openSheet(
   file: DraftFile,
-  { example = "", published, reading }: Pick<RequestDraft, "example" | "published" | "reading">,
+  { example = "", published, reading, link }: SheetSource,
   totalLine = "",
 ): Promise<OpenSheet> {
   const program = published === undefined ? findProgram(example) : await readProgram(published);
@@ -126,7 +132,9 @@ export async function openSheet(
   }
   const known = { ...reading, name: file.name };
   const expected = { ...expectTable(program, { "total-line": totalLine }), canAsk: true };
-  const cells = await readCells(file.bytes, { ...known, expected });
+  const saved = takesCandidates(program) ? undefined : link?.mapping?.encoding;
+  const hasOtherEncoding = saved !== undefined && saved === known.encoding && !(await isSavedAs(file.bytes, saved));
+  const cells = await readCells(file.bytes, { ...known, ...(hasOtherEncoding && { encoding: undefined }), expected });
   const sheet = interpretCells(cells, known);
   const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
   return {
@@ -157,14 +165,19 @@ export async function openSheet(
       const key = toKey(cells.columns.map((heading) => heading.toLowerCase()));
       const formerKey = toKey(cells.columns);
       const own = mapped?.key === key || mapped?.key === formerKey ? mapped : undefined;
-      const mapping = showMapping(review, own, known);
+      const linked = link && followLink(cells, program, link, { settings, mapping: own?.mapping });
+      const mapping = showMapping(
+        review,
+        linked?.mapping ? { key, isAccepted: false, ...own, mapping: linked.mapping } : own,
+        known,
+      );
       const candidates = takesCandidates(program) ? proposeCandidates(cells, mapping.mapping) : undefined;
       const shown = { key, formerKey, candidates, ...mapping };
       if (shown.view.problem !== undefined)
         return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
 
       const answers = { ...known, skipLines: shown.announced.skipLines, settings };
-      const options = { ...answers, mapping: shown.mapping, alwaysCopy: true };
+      const options = { ...answers, mapping: shown.mapping, newColumns: linked?.newColumns, alwaysCopy: true };
       const { doubts, input } = prepareTable(cells, program, options);
       if (input === undefined) return { sent: undefined, sheet: { ...sheet, doubts }, shown, problem: undefined };
 
@@ -180,7 +193,7 @@ export async function openSheet(
         args: argumentsOf(input.settings),
         note:
           published === undefined
-            ? encodeTableRecord(answers, [{ file: name, original: file.bytes, options, input }])
+            ? encodeTableRecord(answers, [{ file: name, original: file.bytes, options, input, hasOtherEncoding }])
             : undefined,
       };
       return {

@@ -1,4 +1,3 @@
-import { isAscii } from "node:buffer";
 import { canAnswer, findEncodingDoubt, openText } from "@quorate/tables/internal";
 
 /** Whether a mapping's encoding applies to a file. One that was saved again as Unicode shows its own. */
@@ -10,5 +9,5 @@ export async function isSavedAs(bytes: Uint8Array, saved: string): Promise<boole
   const { encoding, doubts } = await openText(() => [bytes]);
   if (doubts.length > 0) return true;
 
-  return /^utf/i.test(saved) ? saved.toLowerCase() === encoding : isAscii(bytes);
+  return /^utf/i.test(saved) ? saved.toLowerCase() === encoding : bytes.every((byte) => byte < 0x80);
 }
