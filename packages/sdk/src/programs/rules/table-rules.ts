@@ -2,6 +2,7 @@ import { canonicalJson } from "@quorate/core/internal";
 import { extraFiles, settingsOf } from "@quorate/programs/internal";
 import type { Hex } from "viem";
 import {
+  getFormatOptions,
   listSkipHashes,
   type NewColumn,
   normalizeChoices,
@@ -19,6 +20,10 @@ export type TableCoverage = {
   /** The job has no others, apart from late rules, and what it says about the rows that it leaves out. */
   readonly isComplete: boolean;
 };
+
+/** These limit how many hashes a check tries. */
+const MAX_SINGLE_COLUMNS = 6;
+const MAX_SINGLE_FILTERS = 3;
 
 /**
  * Recomputes a required hash from a job's own choices. Part of a hash never counts.
@@ -38,9 +43,43 @@ export function findTableCoverage(
     listCoverages(revert(choices), revert(options)),
   );
 
-  return candidates
-    .toSorted((a, b) => Number(b.isComplete) - Number(a.isComplete))
-    .find(({ announced }) => addTableRules(base, announced) === wanted);
+  const isWanted = ({ announced }: TableCoverage): boolean => addTableRules(base, announced) === wanted;
+  const found = candidates.toSorted((a, b) => Number(b.isComplete) - Number(a.isComplete)).find(isWanted);
+  if (found !== undefined || linked !== undefined) return found;
+
+  return listSingleOptions(choices)
+    .map((announced) => ({ announced, isComplete: false }))
+    .find(isWanted);
+}
+
+/**
+ * A hash can name single columns and filters, and leave the rest open. Its job may still need a whole mapping, to
+ * answer a question, and that doesn't say which parts were announced.
+ */
+function listSingleOptions(choices: TableChoices): readonly TableChoices[] {
+  const { columns = {}, where = {}, keepLines, skipLines, hasNoTotals } = choices;
+  const formats = [
+    { hasNoTotals },
+    { ...getFormatOptions({ ...choices, where: undefined }), keepLines, skipLines, hasNoTotals },
+  ];
+
+  return listSubsets(columns, MAX_SINGLE_COLUMNS).flatMap((some) =>
+    listSubsets(where, MAX_SINGLE_FILTERS).flatMap((filters) =>
+      formats.map((format) => ({ ...format, columns: some, where: filters })),
+    ),
+  );
+}
+
+/** With more than `most` members, it's only all or none. */
+function listSubsets<Value>(
+  all: Readonly<Record<string, Value>>,
+  most: number,
+): readonly Readonly<Record<string, Value>>[] {
+  const entries = Object.entries(all);
+  if (entries.length > most) return [all, {}];
+  return Array.from({ length: 2 ** entries.length }, (_, bits) =>
+    Object.fromEntries(entries.filter((_, at) => (bits >> at) & 1)),
+  );
 }
 
 function listCoverages(choices: TableChoices, options: TableChoices): readonly TableCoverage[] {

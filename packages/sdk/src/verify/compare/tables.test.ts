@@ -19,11 +19,14 @@ const GIFTS = "Shop,Net,Status,Remark\nNorth,60,Paid,a\nNorth,400,Refunded,b\nSo
 const mapping = {
   version: 1,
   columns: { group: "Shop", amount: "Net" },
-  where: { Status: { keep: ["Paid"], skip: ["Refunded"] } },
+  where: { Status: { keep: ["Paid"], skip: ["Refunded"], public: true } },
   ignore: ["Remark"],
 } as const;
 
-const withSkip = (skip: string[] | undefined) => ({ ...mapping, where: { Status: { keep: ["Paid"], skip } } });
+const withSkip = (skip: string[] | undefined) => ({
+  ...mapping,
+  where: { Status: { keep: ["Paid"], skip, public: true } },
+});
 /** The hash of that mapping in a version 1 record, which doesn't cover what it skips. */
 const V1_HASH = "0xa7aa88355d665c4b058ba5071851d9f2870ccae1ef506459cf0ac93ad121956f";
 
@@ -59,8 +62,10 @@ test("a certificate with the data says which columns and how many rows were left
   assert.doesNotMatch(JSON.stringify(checked), /Refunded/);
 });
 
-test("a certificate says if nobody confirmed the mapping", async () => {
-  assert.equal(await judge(await load({ columns: { group: "Shop" } })), "tableGuessed");
+test("a stored certificate says if nobody confirmed the mapping", async () => {
+  const pkg = await load({ mapping });
+  const note = readDataNote(pkg)?.replaceAll('"isConfirmed":true', '"isConfirmed":false');
+  assert.equal(await judge(withDataNote(pkg, note)), "tableGuessed");
 });
 
 test("a certificate that hides the data hides the mapping, and still proves the other rules", async () => {
@@ -80,10 +85,10 @@ test("a certificate that hides the data hides the mapping, and still proves the 
 });
 
 test("the rules hash covers the mapping and every table option, and never changes", async () => {
-  const all: Required<TableOptions> = {
+  // A filter without a mapping is private, so no hash covers it.
+  const all: Required<Omit<TableOptions, "where">> = {
     mapping,
     columns: { amount: "Net" },
-    where: { Status: "Paid" },
     encoding: "cp850",
     delimiter: ";",
     sheet: "May",
@@ -102,12 +107,21 @@ test("the rules hash covers the mapping and every table option, and never change
 });
 
 test("a hash that leaves choices open is accepted with a caveat, and other choices are refused", async () => {
-  const options = { columns: { group: "Shop" } };
-  const [pkg, rules] = [await load(options), await announce(options)];
+  const rules = await announce({ columns: { group: "Shop" } });
+  const other = { ...mapping, columns: { group: "Remark", amount: "Net" }, ignore: ["Shop"] };
   assert.equal(await judge(await load({ mapping }), { rules: await announce({ mapping }) }), "");
   assert.equal(await judge(await load({ mapping }), { rules: await announce({}) }), "tableChosen");
-  assert.equal(await judge(pkg, { rules }), "tableGuessed");
-  assert.match(await judge(await load({ columns: { group: "Status" } }), { rules }), /^Not accepted/);
+  assert.equal(await judge(await load({ mapping }), { rules }), "tableChosen");
+  assert.match(await judge(await load({ mapping: other }), { rules }), /^Not accepted/);
+});
+
+test("a stored hash of a single filter is met by a mapping that has it", async () => {
+  const announceFilter = (keep: string[]) =>
+    announce({ mapping: { version: 1, columns: {}, ignore: [], where: { Status: { keep, public: true } } } });
+  const pkg = await load({ mapping });
+
+  assert.equal(await judge(pkg, { rules: await announceFilter(["Paid"]) }), "tableChosen");
+  assert.match(await judge(pkg, { rules: await announceFilter(["Paid", "Refunded"]) }), /^Not accepted/);
 });
 
 test("only a table that yields the job's data is accepted", async () => {
@@ -201,7 +215,11 @@ test("a row that is dropped as a total is only green if its line was announced",
 });
 
 test("one person can be left out, and a reader with the file sees who", async () => {
-  const picked = { ...mapping, where: { ...mapping.where, Remark: { keep: ["a", "b"], skip: ["c"] } }, ignore: [] };
+  const picked = {
+    ...mapping,
+    where: { ...mapping.where, Remark: { keep: ["a", "b"], skip: ["c"], public: false } },
+    ignore: [],
+  };
   const [pkg, table] = [await load({ mapping: picked }), utf8(GIFTS)];
   assert.equal(await judge(pkg, { rules: await announce({ mapping }), table }), "tableRows");
   assert.match(
@@ -246,12 +264,16 @@ function forge(pkg: Package, choices: object, claims: object = {}): Package {
 test("a private filter that skips nothing can't hide a column, or replace the announced filter", async () => {
   const none = { action: "skip", lines: [] };
   const text = "group,amount\nA,60\nB,45\n";
-  const counted = await load({ columns: { amount: "" } }, text);
+  const counted = await load({ mapping: { version: 1, columns: { group: "group" }, ignore: ["amount"] } }, text);
   const withoutAmounts = forge(counted, { columns: { group: "group" }, privateFilters: { amount: none } });
   assert.match(await judge(withoutAmounts, { rules: await announce({}), table: utf8(text) }), /doesn't yield/);
 
-  const { version, ...choices } = mapping;
-  const unfiltered = await load({ columns: mapping.columns });
+  const choices = {
+    columns: mapping.columns,
+    where: { Status: { keep: ["Paid"], skip: ["Refunded"] } },
+    ignore: ["Remark"],
+  };
+  const unfiltered = await load({ mapping: { ...mapping, where: undefined, ignore: ["Status", "Remark"] } });
   const shadowed = forge(unfiltered, { ...choices, privateFilters: { Status: none, status: none } });
   assert.match(await judge(shadowed, { rules: await announce({ mapping }), table: utf8(GIFTS) }), /doesn't yield/);
 });
@@ -313,17 +335,20 @@ test("names the masked row that a stored job lacks", async () => {
 
 test("a filter that doesn't say what it skips is accepted, with a caveat for a reader who has the file", async () => {
   const text = "group,amount,Status\nA,5,Paid\nB,70,Failed\nB,2,Paid\n";
-  const options = { where: { Status: "Paid" } };
+  const where = { Status: { keep: ["Paid"], public: true } };
+  const options = {
+    mapping: { version: 1, columns: { group: "group", amount: "amount" }, where, ignore: [] },
+  } as const;
   const [pkg, rules] = [await load(options, text), await announce(options)];
   assert.deepEqual([await judge(pkg, { rules }), await judge(pkg, { rules, table: utf8(text) })], ["", "tableRows"]);
 });
 
-test("an announced filter that was guessed to be private is only met with a table that has its values", async () => {
-  const pick = (keep: string[], skip: string[]) => ({
-    mapping: { ...mapping, where: { ...mapping.where, Remark: { keep, skip } }, ignore: [] },
+test("an announced filter that the job keeps private is only met with a table that has its values", async () => {
+  const pick = (keep: string[], skip: string[], isPublic = false) => ({
+    mapping: { ...mapping, where: { ...mapping.where, Remark: { keep, skip, public: isPublic } }, ignore: [] },
   });
-  const announced = pick(["a", "b"], ["c"]);
-  const [pkg, rules, table] = [await load(announced), await announce(announced), utf8(GIFTS)];
+  const [pkg, rules] = [await load(pick(["a", "b"], ["c"])), await announce(pick(["a", "b"], ["c"], true))];
+  const table = utf8(GIFTS);
   const refusal = /^Not accepted.*keeps private/;
 
   assert.equal(await judge(pkg, { rules, table }), "tableRows");
@@ -331,8 +356,9 @@ test("an announced filter that was guessed to be private is only met with a tabl
   assert.match(await judge(pkg, { rules, table: utf8(GIFTS.replace("60", "61")) }), refusal);
   assert.match(await judge(await load(pick(["b", "c"], ["a"])), { rules, table }), refusal);
 
-  const options = { columns: mapping.columns, where: { Remark: ["a", "b"] } };
-  assert.equal(await judge(await load(options), { rules: await announce(options), table }), "tableRows,tableGuessed");
+  const where = { Remark: { keep: ["a", "b"], public: true } };
+  const single = await announce({ mapping: { version: 1, columns: mapping.columns, where, ignore: [] } });
+  assert.equal(await judge(pkg, { rules: single, table }), "tableRows,tableChosen");
 });
 
 test("a private filter's caveat doesn't stand in for rows that nobody announced", async () => {
