@@ -1,6 +1,6 @@
 // A link's rules, as its readers see them before there is a result.
 import { takesCandidates } from "@quorate/programs/internal";
-import { quote } from "../programs/tables/describe-choices.ts";
+import { quote } from "../programs/tables/quote.ts";
 import { toChoices } from "../programs/tables/write-record.ts";
 import type { LinkAnnouncement } from "../verify/parse/announcement.ts";
 import type { CertificateFact } from "../verify/verdict/describe-job.ts";

@@ -2,8 +2,8 @@
 import type { Package } from "@quorate/core";
 import { nativeFormat, type Program, takesCandidates } from "@quorate/programs/internal";
 import { createRowFilter } from "@quorate/tables/internal";
-import { quote } from "../programs/tables/describe-choices.ts";
 import { quoteText } from "../programs/tables/open-questions.ts";
+import { quote } from "../programs/tables/quote.ts";
 import { areBallotsSorted, canShowBallots } from "../programs/tables/sort-ballots.ts";
 import type { PreparedFile } from "../programs/tables/write-record.ts";
 import type { OptionSpelling } from "./types.ts";

@@ -1,9 +1,9 @@
 // What a mapping sends, and what it does to a certificate's verdict. The user has to know both before they pay.
 import { FatalError } from "@quorate/core";
 import type { PrepareOptions } from "@quorate/tables/internal";
-import { quote } from "../programs/tables/describe-choices.ts";
 import { hasDroppedRows, listPickingFilters } from "../programs/tables/left-out.ts";
 import { ADVISE_STATING, describeQuestion } from "../programs/tables/open-questions.ts";
+import { quote } from "../programs/tables/quote.ts";
 import { type PreparedFile, recordTable } from "../programs/tables/write-record.ts";
 
 const AMBER = "the certificate's verdict will be amber";

@@ -2,7 +2,7 @@
 import { FatalError } from "@quorate/core";
 import { BALLOT_MARKS } from "@quorate/programs/internal";
 import { type Question, type TableMapping, withConfirmed, withExemptId, withSpelling } from "@quorate/tables/internal";
-import { quote } from "./describe-choices.ts";
+import { quote } from "./quote.ts";
 import { getFormatOptions } from "./record.ts";
 import type { PreparedFile } from "./write-record.ts";
 

@@ -26,7 +26,7 @@ const withNote = (note: string | undefined): Package =>
 
 /** A file that is sent as it is, unless `input` says otherwise. */
 function prepare(input: object = {}, options: PrepareOptions = {}): PreparedFile {
-  const plain = { mapping: PLAIN, report: { rows: 1, leftOut: [] }, isCopy: false, isReadable: true };
+  const plain = { mapping: PLAIN, report: { rows: 1, leftOut: [] }, questions: [], isCopy: false, isReadable: true };
   return { file: "t.csv", original, options, input: { ...plain, ...input } as unknown as PreparedFile["input"] };
 }
 
@@ -42,7 +42,7 @@ test("a table that is sent as it is has its hash, and nothing to explain", () =>
 });
 
 test("a copy has no hash of its original, and says what was guessed or not applied", () => {
-  const file = prepare({ isCopy: true, unconfirmed: {}, stale: ["dates"] });
+  const file = prepare({ isCopy: true, questions: [{ kind: "direction" }], stale: ["dates"] });
   assert.partialDeepStrictEqual(recordTable({ ...file, hasOtherEncoding: true }), {
     original: NO_ORIGINAL,
     isConfirmed: false,
@@ -59,11 +59,11 @@ test("a count's reasons don't follow the order of its rows", () => {
 });
 
 test("a private filter's values, and their hashes, are nowhere in a job's record", () => {
-  const Status = { keep: ["Paid", "Due"], skip: ["Test"] };
+  const Status = { keep: ["Paid", "Due"], skip: ["Test"], public: true };
   const secret = { keep: ["zqx"], skip: ["zqy"] };
-  const mapping = { ...PLAIN, where: { Status, Stated: { ...secret, public: false }, Guessed: secret } };
+  const mapping = { ...PLAIN, where: { Status, Stated: { ...secret, public: false }, Unstated: secret } };
   const lines = { action: "keep", lines: [2] };
-  const privateFilters = { Stated: lines, Guessed: lines };
+  const privateFilters = { Stated: lines, Unstated: lines };
 
   const note = encodeTableRecord({ mapping }, [prepare({ mapping, privateFilters })]) ?? "";
   assert.doesNotMatch(note, new RegExp(["zq", ...["zqx", "zqy"].map(hashSkipped)].join("|")));
@@ -73,13 +73,13 @@ test("a private filter's values, and their hashes, are nowhere in a job's record
     columns: PLAIN.columns,
     where: { Status: { keep: ["Due", "Paid"] } },
     skipHashes: { Status: [hashSkipped("Test")] },
-    ignore: ["Stated", "Guessed"],
+    ignore: ["Stated", "Unstated"],
   });
   assert.deepEqual(tables[0]?.choices, { ...options, privateFilters });
 });
 
 test("a typed filter that the screen has changed isn't repeated in the record", () => {
-  const mapping = { ...PLAIN, where: { Status: { keep: ["Paid"] } } };
+  const mapping = { ...PLAIN, where: { Status: { keep: ["Paid"], public: true } } };
   assert.doesNotMatch(encodeTableRecord({ where: { Status: ["zqx"] } }, [prepare({ mapping })]) ?? "zqx", /zqx/);
 });
 

@@ -15,7 +15,6 @@ import { checkCertificate } from "../check-certificate.ts";
 const SEED = Number(process.env.SEED ?? 1);
 const market = mockJobMarket();
 
-/** All but the first would be guessed to be about people. */
 const CATEGORIES = [
   ["Status", "Paid", "Void"],
   ["Member", "Yes", "No"],
@@ -28,13 +27,13 @@ type Job = Omit<TableMapping, "version" | "ignore"> & {
   readonly rows: readonly (readonly string[])[];
 };
 
-/** Each filter is on top of the announced ones. `Desk` would be guessed to be public. */
+/** Each filter is on top of the announced ones. */
 const PRIVATE: Record<string, [(people: string[]) => RowFilters, verdict: string]> = {
   "no private filter": [() => ({}), "green"],
   "a private filter that keeps all rows": [(keep) => ({ Name: { keep, public: false } }), "green"],
   "a private filter that drops rows": [() => ({ Desk: { keep: ["zqxa"], public: false } }), "tableRows"],
-  "a guessed one that keeps all rows": [(keep) => ({ Name: { keep } }), "green"],
-  "a guessed one that drops rows": [(people) => ({ Name: { keep: people.slice(1) } }), "tableRows"],
+  "a later one that keeps all rows": [(keep) => ({ Name: { keep, public: false } }), "green"],
+  "a later one that drops rows": [(people) => ({ Name: { keep: people.slice(1), public: false } }), "tableRows"],
 };
 
 function toSource({ program, settings = {}, rows, ...rest }: Job) {
@@ -103,12 +102,12 @@ function listChanges(job: Job, [heading, yes, no]: (typeof CATEGORIES)[number]):
   };
 }
 
-const kinds = ["no", "a stated", "a guessed"].flatMap((kind) => Object.keys(PRIVATE).map((other) => [kind, other]));
+const kinds = ["no", "a"].flatMap((kind) => Object.keys(PRIVATE).map((other) => [kind, other]));
 
 for (const [at, [kind, other = ""]] of kinds.entries()) {
   test(`only the announced job is accepted, with ${kind} public filter and ${other} (seed ${SEED})`, async () => {
     const { pick, integer } = seededRandom(SEED * kinds.length + at);
-    const category = kind === "a guessed" ? CATEGORIES[0] : pick(CATEGORIES);
+    const category = pick(CATEGORIES);
     const [heading, yes, no] = category;
     const people = Array.from({ length: integer(8, 14) }, (_, n) => `zqx${n}@example.org`);
     const rows = people.map((name, n) => [
@@ -121,7 +120,7 @@ for (const [at, [kind, other = ""]] of kinds.entries()) {
       name,
     ]);
 
-    const filter = { keep: [yes], skip: [no], public: kind === "a stated" || undefined };
+    const filter = { keep: [yes], skip: [no], public: true };
     const announced: Job = {
       program: "totals@1.2",
       rows: [["Fund", "Amount", "Pledged", "Site", heading, "Desk", "Name"], ...rows],
@@ -134,7 +133,7 @@ for (const [at, [kind, other = ""]] of kinds.entries()) {
 
     const [getFilters, verdict] = PRIVATE[other] ?? assert.fail();
     const job = { ...announced, where: { ...announced.where, ...getFilters(people) } };
-    const rules = await announce(other.startsWith("a guessed") ? announced : job);
+    const rules = await announce(other.startsWith("a later") ? announced : job);
     assert.deepEqual(await judge(job, rules), [verdict, verdict]);
 
     for (const [what, change] of Object.entries(listChanges(job, category)))

@@ -75,6 +75,7 @@ test("lists every setting that a link fixes, and no seed", () => {
   assert.deepEqual(listAnnouncedSettings(RAFFLE), [
     { name: "seats", value: "2", isDefault: false },
     { name: "total-line", value: "refuse", isDefault: true },
+    { name: "twice", value: "refuse", isDefault: true },
   ]);
 });
 

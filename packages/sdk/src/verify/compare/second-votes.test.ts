@@ -75,7 +75,7 @@ test("a value that a voter made up for a filtered column is no caveat", async ()
 test("a ballot above the heading gets a caveat", async () => {
   const listCaveats = async (title: string) => {
     const text = `${title}\n1\nBo\nBoard\n`;
-    return (await check(await loadCount(text, { header: 2 }), text)).caveats;
+    return (await check(await loadCount(text, { header: 2, confirmed: ["Board"] }), text)).caveats;
   };
   assert.deepEqual([await listCaveats("Board"), await listCaveats("Ada")], [[], ["tableRows"]]);
 });

@@ -1,5 +1,5 @@
 // These go into a verdict's first sentence, so the organizer's texts are quoted, short and few.
-import { quote } from "../../programs/tables/describe-choices.ts";
+import { quote } from "../../programs/tables/quote.ts";
 import type { CaveatData, LateRule } from "../findings.ts";
 import type { TableWording } from "../wording/tables.ts";
 import { describeSpelling } from "./describe-reading.ts";

@@ -1,7 +1,7 @@
 // How a table is read, in the same words on a link and in a verdict.
 import { BALLOT_MARKS } from "@quorate/programs/internal";
 import { listSpellings, type Spelling } from "../../programs/rules/late-rules.ts";
-import { quote } from "../../programs/tables/describe-choices.ts";
+import { quote } from "../../programs/tables/quote.ts";
 import type { TableChoices } from "../../programs/tables/record.ts";
 import type { TableFact, TableWording } from "../wording/tables.ts";
 

@@ -1,6 +1,6 @@
 import { visibleText } from "@quorate/core/internal";
 import { sha256 } from "viem";
-import { quote } from "../../programs/tables/describe-choices.ts";
+import { quote } from "../../programs/tables/quote.ts";
 import { NO_ORIGINAL, REASONS, type RecordedTable } from "../../programs/tables/record.ts";
 import { listReasons, type PreparedFile } from "../../programs/tables/write-record.ts";
 import type { ComparedTable } from "../compare/tables.ts";
