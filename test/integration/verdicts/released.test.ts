@@ -18,7 +18,7 @@ import {
   parseLinkFile,
   RESULT_REGISTRY,
 } from "@quorate/sdk/internal/links";
-import { loadProgram } from "@quorate/sdk/node";
+import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 import { testAddress } from "@quorate/testkit";
 import { concat, getAbiItem, pad, sha256, toFunctionSelector } from "viem";
 import { fetchAnnouncement } from "../../../packages/sdk/src/verify/read/read-link.ts";
@@ -121,13 +121,28 @@ const EARLIER_SCRIPTS: Readonly<Record<string, Runtime | undefined>> = {
   "an SQL script": { ...sqlite, ...sqlite.earlier?.[0], program: "sqlite-3.40.1.wasm" },
 };
 
+const EARLIER_VERSIONS: Readonly<Record<string, string>> = { totals: "totals@1.2", stv: "stv@1.1" };
+
+/** Says what 0.6.0 implied: a program's version, and that a filter in a hash is public unless it says otherwise. */
+function toToday(source: ProgramSource): ProgramSource {
+  const program = EARLIER_VERSIONS[source.program] ?? source.program;
+  const { mapping, columns = {}, where = {}, ...options } = source.table ?? {};
+  const typed = Object.entries(where).map(([column, values]) => [column, { keep: [values].flat() }] as const);
+  const filters = typeof mapping === "object" ? Object.entries(mapping.where ?? {}) : typed;
+  if (filters.length === 0) return { ...source, program };
+
+  const stated = Object.fromEntries(filters.map(([column, filter]) => [column, { public: true, ...filter }]));
+  const rest = typeof mapping === "object" ? mapping : ({ version: 1, columns, ignore: [] } as const);
+  return { ...source, program, table: { ...options, mapping: { ...rest, where: stated } } };
+}
+
 // Readers require the rules hash, and orders and distributors pin the package. Of those scripts, the package that a
 // certificate holds has to give the announced hash.
 for (const { name, source, rules, packageHash } of released.calls)
   test(`keeps the hashes of 0.6.0: ${name}`, async () => {
     const pkg = Object.hasOwn(EARLIER_SCRIPTS, name)
       ? await packagePlainScript(source, EARLIER_SCRIPTS[name])
-      : await loadProgram(source, { rehearse: true });
+      : await loadProgram(toToday(source), { rehearse: true });
     assert.equal(hashRules(pkg).hash, rules);
     if (packageHash !== undefined) assert.equal(sha256(encodePackage(withDataNote(pkg, undefined))), packageHash);
   });
