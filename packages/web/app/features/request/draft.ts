@@ -59,6 +59,18 @@ export type DraftLimits = {
   readonly wallTimeS: string;
 };
 
+/** A table's mapping as it's shown. */
+export type MappedTable = {
+  /** Stands for the program and the headings that it's for. */
+  readonly key: string;
+  readonly mapping: TableMapping;
+  readonly isAccepted: boolean;
+  /** Until it's accepted: the columns that the user chose to ignore. */
+  readonly ignored?: readonly string[];
+  /** Until it's accepted: whether they said which end of a grid's scale is best. */
+  readonly hasDirection?: boolean;
+};
+
 /** The form without its files. */
 export type RequestDraft = {
   readonly version: 1;
@@ -69,8 +81,7 @@ export type RequestDraft = {
   readonly published?: string | undefined;
   /** The columns that a ready program's proposed mapping starts with. If absent, the table is sent as it is. */
   readonly columns?: Readonly<Record<string, string>> | undefined;
-  /** The table's mapping as it's shown. `key` stands for the program and the headings that it's for. */
-  readonly mapped?: { readonly key: string; readonly mapping: TableMapping; readonly isAccepted: boolean } | undefined;
+  readonly mapped?: MappedTable | undefined;
   /** The user's answers about an ambiguous table. */
   readonly reading?: Omit<Answers, "columns"> | undefined;
   /** Providers chosen for this job. Default: the trust list. Stored drafts use this key. */

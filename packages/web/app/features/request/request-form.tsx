@@ -76,6 +76,8 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     if (!hasTable) return { label: isDraw ? "Add the names" : "Add your table", step: "data" };
     if (prepared.problem !== undefined) return { label: "Correct your table", step: "data" };
     if (isInDoubt) return { label: "Answer the question", step: known.kind === "doubt" ? "program" : "data" };
+    if (prepared.shown?.isAccepted && prepared.shown.open.length > 0)
+      return { label: "Answer the question", step: "mapping" };
     if (prepared.shown?.isSettled === false) return { label: "Check your columns", step: "mapping" };
     if (ready?.problem !== undefined) return { label: "Fill in the settings", step: "settings" };
 

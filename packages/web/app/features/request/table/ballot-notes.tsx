@@ -1,11 +1,19 @@
 import type { ReactNode } from "react";
+import { formatInteger } from "../../../lib/format.ts";
 import { Note } from "../../../ui/index.ts";
 import { listLines } from "./how-read.ts";
+import { quote } from "./mapping-words.ts";
 import type { ShownMapping } from "./sheet.ts";
+
+const SHOWN_TEXTS = 5;
 
 /** How an election treats second votes, and the ballots that its organizer should look at. */
 export function BallotNotes({
-  shown: { candidates, ballots, mapping },
+  shown: {
+    candidates,
+    view: { ballots },
+    mapping,
+  },
   isEditing = false,
 }: {
   readonly shown: ShownMapping;
@@ -13,7 +21,15 @@ export function BallotNotes({
 }): ReactNode {
   if (candidates === undefined) return undefined;
 
-  const { otherLines = [], anonymousLines = [], isWeighted = false } = ballots ?? {};
+  const {
+    firstChoices = [],
+    otherTexts = [],
+    otherLines = [],
+    anonymousLines = [],
+    isWeighted = false,
+  } = ballots ?? {};
+  const firsts = firstChoices.map(({ name, count }) => `${name}: ${formatInteger(count)}`);
+  const others = otherTexts.slice(0, SHOWN_TEXTS).map(({ text, count }) => `${quote(text)}: ${formatInteger(count)}`);
   const describeSecondVotes = (): string => {
     if (mapping.unique === undefined)
       return "Every row counts, even a voter's second one. To allow only one vote each, give a column the role “Voter, with one vote”.";
@@ -24,6 +40,8 @@ export function BallotNotes({
 
   return (
     <>
+      {firstChoices.some(({ count }) => count > 0) && <p className="small">{`First choices: ${firsts.join(" · ")}`}</p>}
+      {others.length > 0 && <p className="small">{`Commonest other texts: ${others.join(" · ")}`}</p>}
       {!isEditing && mapping.unique === undefined && mapping.ignore.length > 0 && (
         <p className="soft small">Every row counts, even a voter's second one.</p>
       )}

@@ -1,15 +1,27 @@
-import { createRowFilter, type ReviewedColumn, type TableMapping } from "@quorate/tables/internal";
+import {
+  createRowFilter,
+  matchHeading,
+  type Question,
+  type ReviewedColumn,
+  type TableMapping,
+} from "@quorate/tables/internal";
 import { type ReactNode, useRef, useState } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Checkbox, TextField } from "../../../ui/index.ts";
 import styles from "./mapping-form.module.css";
 import { listFilterValues, nameRole, nameValue } from "./mapping-words.ts";
+import type { Decided } from "./open-questions.ts";
 import type { ShownMapping } from "./sheet.ts";
+
+/** Changes a mapping, which then has to be accepted again. */
+export type EditMapping = (mapping: TableMapping, decided?: Omit<Decided, "isAccepted">) => void;
+
+type Unused = Extract<Question, { kind: "unused" }>;
 
 type Props = {
   readonly column: ReviewedColumn;
   readonly shown: ShownMapping;
-  readonly onEdit: (mapping: TableMapping) => void;
+  readonly onEdit: EditMapping;
 };
 
 const SHOWN_VALUES = 4;
@@ -17,7 +29,16 @@ const SHOWN_VALUES = 4;
 const MAX_LISTED = 12;
 
 /** A column with its role, its commonest values and its filter. */
-export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: () => void }): ReactNode {
+export function ColumnRow({
+  announced,
+  question,
+  onFilter,
+  ...props
+}: Props & {
+  readonly announced: TableMapping | undefined;
+  readonly question: Unused | undefined;
+  readonly onFilter: () => void;
+}): ReactNode {
   const { column, shown, onEdit } = props;
   const { name, role, keep, values } = column;
   const { mapping, review, view } = shown;
@@ -29,9 +50,26 @@ export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: (
     requestAnimationFrame(() => row.current?.scrollIntoView());
   };
   const removeFilter = (): void => onEdit(review.setFilter(mapping, name, undefined));
+  const setRole = (next: string): void =>
+    onEdit(next === role ? mapping : review.setRole(mapping, name, next), {
+      ignored: next === "ignore" ? [name] : [],
+      hasDirection: next === "ranks" || next === "reversed",
+    });
+
+  // A link fixes the roles and its own filters. Another filter can still leave out rows, and readers are told.
+  const isFilterFixed = Object.entries(announced?.where ?? {}).some(
+    ([heading, filter]) => filter.public !== false && matchHeading(heading, review.headings) === name,
+  );
+  const offered = question && getLikelyRole(question, view.roles);
+  const isElection = shown.candidates !== undefined;
 
   return (
-    <li ref={row} aria-label={name} data-used={role !== "ignore" || keep !== undefined}>
+    <li
+      ref={row}
+      aria-label={name}
+      data-used={role !== "ignore" || keep !== undefined}
+      data-open={question !== undefined}
+    >
       <span className={styles.name}>{name}</span>
       <span className={styles.values}>
         {values.slice(0, SHOWN_VALUES).map(labelValue).join(", ")}
@@ -39,21 +77,59 @@ export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: (
       </span>
       <select
         aria-label={`Role of ${name}`}
-        value={role}
-        onChange={({ target }) => onEdit(review.setRole(mapping, name, target.value))}
+        value={question === undefined ? role : ""}
+        disabled={announced !== undefined && question === undefined}
+        onChange={({ target }) => setRole(target.value)}
       >
+        {question !== undefined && (
+          <option value="" disabled>
+            Not decided
+          </option>
+        )}
         {view.roles.map((one) => (
           <option key={one} value={one}>
-            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one, shown.candidates !== undefined)}
+            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one, isElection)}
           </option>
         ))}
       </select>
-      <Button isSmall kind="quiet" onPress={keep === undefined ? addFilter : removeFilter}>
+      <Button isSmall kind="quiet" isDisabled={isFilterFixed} onPress={keep === undefined ? addFilter : removeFilter}>
         {keep === undefined ? "Filter" : "All rows"}
       </Button>
-      {keep !== undefined && <Filter {...props} />}
+      {question !== undefined && (
+        <div className={styles.answers}>
+          <span>{describeUse(question)}</span>
+          {offered !== undefined && (
+            <Button isSmall onPress={() => setRole(offered)}>
+              {`Use as “${nameRole(offered, isElection)}”`}
+            </Button>
+          )}
+          <Button isSmall onPress={() => setRole("ignore")}>
+            Ignore
+          </Button>
+        </div>
+      )}
+      {keep !== undefined && !isFilterFixed && <Filter {...props} />}
     </li>
   );
+}
+
+function getLikelyRole({ couldBe, role }: Unused, roles: readonly string[]): string | undefined {
+  return { weight: role, filter: undefined, voter: "unique", choice: roles.findLast((one) => /^\d+$/.test(one)) }[
+    couldBe
+  ];
+}
+
+function describeUse({ couldBe }: Unused): string {
+  switch (couldBe) {
+    case "weight":
+      return "Do these numbers matter, such as tickets, weights or amounts?";
+    case "filter":
+      return "Does this decide which rows count, or whether money goes in or out? Then filter by it.";
+    case "voter":
+      return "Does this say who voted? Without such a column, a second vote counts too.";
+    case "choice":
+      return "This names candidates. Is it one of the choices?";
+  }
 }
 
 function Filter({ column, shown: { mapping, review }, onEdit }: Props): ReactNode {

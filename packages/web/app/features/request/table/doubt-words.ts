@@ -17,7 +17,7 @@ export function describeDoubt(doubt: TableDoubt): TableDoubt {
     case "dates":
       return { ...doubt, question: `Which day is this, in “${column}”?` };
     case "encoding":
-      return { ...doubt, question: "Which spelling is right?" };
+      return { ...doubt, question: "Which spelling is right? If none is, save the file as “CSV UTF-8” or as .xlsx." };
     case "delimiter":
       return { ...doubt, question: "Which way are the columns divided?" };
     case "sheet":

@@ -1,17 +1,24 @@
-import type { ReviewedColumn, TableMapping } from "@quorate/tables/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSetting } from "../../../data/settings.ts";
 import { count } from "../../../lib/format.ts";
 import { DownloadButton } from "../../../parts/result-view.tsx";
-import { Button, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
+import { Button, Checkbox, ErrorNote } from "../../../ui/index.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import { BallotNotes } from "./ballot-notes.tsx";
-import { ColumnRow } from "./column-row.tsx";
+import { BallotQuestions } from "./ballot-questions.tsx";
+import { ColumnList } from "./column-list.tsx";
+import type { EditMapping } from "./column-row.tsx";
+import { FirstRows } from "./first-rows.tsx";
 import { describeLeftOut, describeRows } from "./how-read.ts";
 import styles from "./mapping-form.module.css";
 import { MappingNotes } from "./mapping-notes.tsx";
-import { nameRole, nameValue } from "./mapping-words.ts";
+import { MappingProblem } from "./mapping-problem.tsx";
+import { isGrid, listFilterValues, nameRole, nameValue, quote } from "./mapping-words.ts";
+import { pickQuestions } from "./open-questions.ts";
+import { type AnswerProps, QuestionNote } from "./question-note.tsx";
 import type { ShownMapping } from "./sheet.ts";
+import { SpellingsForm } from "./spellings-form.tsx";
 
 /** How a table's columns and rows are read. It's confirmed once for each set of headings. */
 export function MappingForm({
@@ -24,71 +31,73 @@ export function MappingForm({
   /** A draw's list can't change once it's locked. */
   readonly isLocked: boolean;
 }): ReactNode {
-  const { key, formerKey, mapping, stated, view, isSettled, file } = shown;
+  const { key, formerKey, mapping, view, isAccepted, isSettled, file } = shown;
   const former = useSetting<TableMapping>(`mappings/${formerKey}`);
   const saved = useSetting<TableMapping>(`mappings/${key}`);
   const [isEditing, setEditing] = useState(false);
   const [failure, setFailure] = useState<unknown>();
 
+  const announced = draft.link?.mapping;
   const isNew = saved.isLoaded && former.isLoaded && ![key, formerKey].includes(draft.mapped?.key ?? "");
-  const confirmed = draft.link?.mapping ?? saved.value ?? former.value;
+  const confirmed = announced ?? saved.value ?? former.value;
   useEffect(() => {
     if (isNew) change({ mapped: { key, mapping: confirmed ?? mapping, isAccepted: confirmed !== undefined } });
   }, [isNew, key, confirmed, mapping, change]);
 
-  const edit = (next: TableMapping): void => {
+  const edit: EditMapping = (next, { ignored = [], hasDirection = false } = {}) => {
+    // Accepting a mapping has answered these for all of its columns.
+    const before = isAccepted ? { ignored: mapping.ignore, hasDirection: isGrid(mapping) } : draft.mapped;
     setEditing(true);
-    change({ mapped: { key, mapping: next, isAccepted: false } });
+    change({
+      mapped: {
+        key,
+        mapping: next,
+        isAccepted: false,
+        ignored: [...(before?.ignored ?? []), ...ignored],
+        hasDirection: before?.hasDirection || hasDirection,
+      },
+    });
   };
-  const accept = (): void => {
+  const accept = (next: TableMapping): void => {
     setEditing(false);
-    change({ mapped: { key, mapping: stated, isAccepted: true } });
-    saved.write(stated).catch(setFailure);
+    change({ mapped: { key, mapping: next, isAccepted: true } });
+    saved.write(next).catch(setFailure);
   };
 
-  if (isSettled && !isEditing) {
-    return (
-      <div className="stack-tight">
-        <RowAccount view={view} />
-        <p className={`soft small ${styles.summary}`}>{describeRoles(shown)}</p>
-        <MappingNotes shown={shown} />
-        <BallotNotes shown={shown} />
-        {failure === undefined ? undefined : <ErrorNote error={failure} />}
-        <div className="row">
-          <Button isSmall isDisabled={isLocked} onPress={() => setEditing(true)}>
-            Change columns and rows
-          </Button>
-          {draft.mapped?.isAccepted ? <DownloadButton bytes={file} name="mapping.json" /> : undefined}
-        </div>
-      </div>
-    );
-  }
+  const hasEditor = isEditing || !isAccepted || view.problem !== undefined;
+  const answering = { shown, announced, onChange: hasEditor ? edit : accept };
+  if (hasEditor) return <Editor key={key} {...answering} onEdit={edit} onAccept={() => accept(mapping)} />;
 
-  return <Editor key={key} shown={shown} onEdit={edit} onAccept={accept} />;
+  return (
+    <div className="stack-tight" data-step="mapping">
+      <RowAccount view={view} />
+      <p className={`soft small ${styles.summary}`}>{describeRoles(shown)}</p>
+      <Questions {...answering} />
+      <MappingNotes shown={shown} />
+      <BallotNotes shown={shown} />
+      {shown.candidates !== undefined && <SpellingsForm {...answering} />}
+      {failure === undefined ? undefined : <ErrorNote error={failure} />}
+      <div className="row">
+        <Button isSmall isDisabled={isLocked} onPress={() => setEditing(true)}>
+          Change columns and rows
+        </Button>
+        {isSettled && draft.mapped?.isAccepted && <DownloadButton bytes={file} name="mapping.json" />}
+      </div>
+    </div>
+  );
 }
 
 function Editor({
-  shown,
   onEdit,
   onAccept,
-}: {
-  readonly shown: ShownMapping;
-  readonly onEdit: (mapping: TableMapping) => void;
-  readonly onAccept: () => void;
-}): ReactNode {
-  const { mapping, view } = shown;
+  ...answering
+}: AnswerProps & { readonly onEdit: EditMapping; readonly onAccept: () => void }): ReactNode {
+  const { shown, announced } = answering;
+  const { mapping, view, open } = shown;
+  const { ranking } = mapping;
   const missing = view.open.filter(({ isOptional }) => !isOptional);
-  const [isUnfolded, setUnfolded] = useState(missing.length > 0);
-
-  // A column keeps its place while it's edited.
-  const [first] = useState(() => new Set(view.columns.filter(isUsed).map(({ name }) => name)));
-  const getRank = ({ name, values, isPrivate }: ReviewedColumn): number => {
-    if (first.has(name)) return 0;
-    return values.length > 1 && !isPrivate ? 1 : 2;
-  };
-  const sorted = view.columns.toSorted((a, b) => getRank(a) - getRank(b));
-  const main = sorted.filter((column) => first.has(column.name) || isUsed(column));
-  const others = sorted.length - main.length;
+  const setDirection = (layout: "ranks" | "reversed"): void =>
+    onEdit({ ...mapping, ranking: ranking && { ...ranking, layout } }, { hasDirection: true });
 
   return (
     <section className={styles.editor} aria-label="Columns and rows" data-step="mapping">
@@ -98,28 +107,20 @@ function Editor({
           <strong>Choose a column for “{nameRole(name)}”.</strong> {about}
         </p>
       ))}
-      <ul className={styles.columns} aria-label="Columns">
-        {(isUnfolded ? sorted : main).map((column) => (
-          <ColumnRow
-            key={column.name}
-            column={column}
-            shown={shown}
-            onEdit={onEdit}
-            onFilter={() => setUnfolded(missing.length > 0)}
-          />
-        ))}
-      </ul>
-      {others > 0 && (
-        <>
-          <Button isSmall aria-expanded={isUnfolded} onPress={() => setUnfolded(!isUnfolded)}>
-            {isUnfolded ? "Hide the ignored columns" : `Show ${count(others, "ignored column")}`}
+      <ColumnList shown={shown} announced={announced} isIncomplete={missing.length > 0} onEdit={onEdit} />
+      {pickQuestions(open, "direction").length > 0 && (
+        <QuestionNote text="Which number did voters give their favorite?">
+          <Button isSmall onPress={() => setDirection("ranks")}>
+            The lowest: 1 is best
           </Button>
-          <p className="soft small">
-            Only their headings leave this browser. Filter by one to leave out rows, such as tests or cancellations.
-          </p>
-        </>
+          <Button isSmall onPress={() => setDirection("reversed")}>
+            The highest: 1 is worst
+          </Button>
+        </QuestionNote>
       )}
-      {view.problem === undefined || missing.length > 0 ? undefined : <Note tone="bad">{view.problem}</Note>}
+      <Questions {...answering} />
+      {missing.length === 0 && <MappingProblem shown={shown} />}
+      <FirstRows shown={shown} />
       <RowAccount view={view} />
       {(view.totalLine !== undefined || mapping.endsWithTotal) && (
         <Checkbox
@@ -129,12 +130,42 @@ function Editor({
           This table always ends in a total
         </Checkbox>
       )}
-      <MappingNotes shown={shown} isEditing />
+      <MappingNotes shown={shown} />
       <BallotNotes shown={shown} isEditing />
-      <Button kind="primary" isDisabled={view.problem !== undefined} onPress={onAccept}>
+      {shown.candidates !== undefined && <SpellingsForm {...answering} />}
+      {open.length > 0 && <p className="soft small">{`To go on, answer ${count(open.length, "question")} above.`}</p>}
+      <Button kind="primary" isDisabled={view.problem !== undefined || open.length > 0} onPress={onAccept}>
         Read it like this
       </Button>
     </section>
+  );
+}
+
+/** The questions that can be open although the mapping was accepted. */
+function Questions(props: AnswerProps): ReactNode {
+  const { shown, onChange } = props;
+  const { mapping, review, view, open } = shown;
+  const unstated = view.columns.filter(
+    ({ filter }) => filter !== undefined && filter.public === undefined && pickQuestions(open, "public").length > 0,
+  );
+
+  return (
+    <>
+      {unstated.map((column) => (
+        <QuestionNote
+          key={column.name}
+          text={`Is the filter on ${quote(column.name)} public? That reveals ${listFilterValues(column)} to providers and readers. If you announced it, it is.`}
+        >
+          <Button isSmall onPress={() => onChange(review.setPublic(mapping, column.name, true))}>
+            Make it public
+          </Button>
+          <Button isSmall onPress={() => onChange(review.setPublic(mapping, column.name, false))}>
+            Keep it private
+          </Button>
+        </QuestionNote>
+      ))}
+      <BallotQuestions {...props} />
+    </>
   );
 }
 
@@ -159,10 +190,6 @@ function RowAccount({ view: { rows, counted, leftOut } }: Pick<ShownMapping, "vi
       )}
     </div>
   );
-}
-
-function isUsed({ role, keep }: ReviewedColumn): boolean {
-  return role !== "ignore" || keep !== undefined;
 }
 
 function describeRoles({ view: { columns }, candidates }: ShownMapping): string {

@@ -5,6 +5,7 @@ import {
   findProgram,
   nativeFormat,
   settingsOf,
+  splitNames,
   takesCandidates,
 } from "@quorate/programs/internal";
 import {
@@ -28,9 +29,9 @@ import {
   type MappingReview,
   type MappingView,
   neededColumns,
-  type PreparedTable,
   prepareTable,
   proposeCandidates,
+  type Question,
   readCells,
   requireTableSize,
   reviewMapping,
@@ -41,6 +42,7 @@ import {
   writeTable,
 } from "@quorate/tables/internal";
 import type { DraftFile, DraftFiles, DraftLink, RequestDraft } from "../draft.ts";
+import { listOpenQuestions } from "./open-questions.ts";
 
 /** A row that could be data or a total becomes a question. */
 const ASKING = { columns: [], canAsk: true } as const;
@@ -71,18 +73,20 @@ export type ShownMapping = {
   /** The key with the headings' letter case, under which a reading may be stored. */
   readonly formerKey: string;
   readonly mapping: TableMapping;
-  /** The same, but each filter says whether it's public, as the screen shows it. */
-  readonly stated: TableMapping;
   readonly review: MappingReview;
   readonly view: MappingView;
-  /** It fits, and the user accepted it, or the table has exactly the program's headings. */
+  /** The view's questions that the user has yet to answer. */
+  readonly open: readonly Question[];
+  /** The user accepted its roles, or the table has exactly the program's headings. */
+  readonly isAccepted: boolean;
+  /** It's accepted and fits, and no question is open. */
   readonly isSettled: boolean;
   /** The mapping with the file's format, for scripts. */
   readonly file: Uint8Array;
   /** For an election that is told its candidates: those that the table shows. */
   readonly candidates?: readonly string[] | undefined;
-  /** What to tell its organizer about the ballots. */
-  readonly ballots?: NonNullable<PreparedTable["input"]>["ballots"];
+  /** The candidates that the settings name. */
+  readonly named: readonly string[];
   /** What an announcement says of it. That leaves out the private filters. */
   readonly announced: Pick<Reading, "keepLines" | "skipLines"> & { readonly mapping: TableMapping };
 };
@@ -172,7 +176,7 @@ export async function openSheet(
         known,
       );
       const candidates = takesCandidates(program) ? proposeCandidates(cells, mapping.mapping) : undefined;
-      const shown = { key, formerKey, candidates, ...mapping };
+      const shown = { key, formerKey, candidates, named: splitNames(settings.candidates), ...mapping };
       if (shown.view.problem !== undefined)
         return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
 
@@ -199,7 +203,7 @@ export async function openSheet(
       return {
         sent,
         sheet: { ...sheet, doubts, report: input.report },
-        shown: { ...shown, ballots: input.ballots, file: writeMapping(input.mapping, known) },
+        shown: { ...shown, file: writeMapping(input.mapping, known) },
         locate,
         problem: undefined,
       };
@@ -211,20 +215,19 @@ function showMapping(
   review: MappingReview,
   mapped: RequestDraft["mapped"],
   reading: Reading,
-): Omit<ShownMapping, "key" | "formerKey"> {
-  const { mapping = review.proposal, isAccepted = false } = mapped ?? {};
-  const { version: _, ...choices } = mapping;
+): Omit<ShownMapping, "key" | "formerKey" | "named"> {
+  const { mapping = review.proposal } = mapped ?? {};
+  const { version, confirmed, ...choices } = mapping;
   const view = review.view(mapping);
 
-  const isSettled = view.problem === undefined && (isAccepted || isPlainReading(choices));
+  const open = listOpenQuestions(view, mapped);
+  const isAccepted = mapped?.isAccepted === true || isPlainReading(choices);
+  const isSettled = isAccepted && view.problem === undefined && open.length === 0;
 
-  const stated = view.columns
-    .filter(({ filter }) => filter !== undefined)
-    .reduce((rest, { name, isPrivate }) => review.setPublic(rest, name, !isPrivate), mapping);
   const { keepLines, skipLines } = withoutTotalLine({ ...reading, mapping }, view.totalLine);
-  const announced = { mapping: { ...stated, ...getFormatOptions(reading) }, keepLines, skipLines };
+  const announced = { mapping: { version, ...choices, ...getFormatOptions(reading) }, keepLines, skipLines };
 
-  return { mapping, stated, review, view, isSettled, announced, file: writeMapping(mapping, reading) };
+  return { mapping, review, view, open, isAccepted, isSettled, announced, file: writeMapping(mapping, reading) };
 }
 
 function writeMapping(mapping: TableMapping, reading: Reading): Uint8Array {
