@@ -197,6 +197,7 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await announcer.connect();
   await announcer.page.getByRole("link", { name: "Elect people" }).click();
   await announcer.drop(makeExport({ "1,2,3": 2, "2,1,3": 1, "3,2,1": 1 }));
+  await announcer.press("The lowest: 1 is best");
   await announcer.press("Read it like this");
   await announcer.page.getByRole("textbox", { name: "People to elect" }).fill("1");
   await announcer.page.getByRole("textbox", { name: "Name of the election" }).fill("Design vote");

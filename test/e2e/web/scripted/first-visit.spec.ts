@@ -81,7 +81,7 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await drop(page, "Zähler im Mai.xlsx", Buffer.from(writeWorkbook(ROWS)));
   await expect(page.getByText("Choose a column for “meter”.")).toBeVisible();
   await page.getByLabel("Role of Zähler").selectOption("meter");
-  await expect(page.getByLabel("Role of Straße")).toHaveValue("ignore");
+  await expect(page.getByLabel("Role of Straße"), "it could be a status").toHaveValue("");
   await expect(page.getByRole("region", { name: "Result: meters" }).getByText("7.00").first()).toBeVisible();
 
   const name = await publish(market);

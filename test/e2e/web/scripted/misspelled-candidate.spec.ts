@@ -15,5 +15,7 @@ test("an organizer sees before payment that a link's candidate is on no ballot",
   await expect(organizer.button("Add your table")).toBeVisible();
 
   await organizer.drop("1,2\nChidi,Ada\nChidi,Bela\nAda,Bela\n");
-  await expect(page.getByText("On no ballot: “Chidy”. Ballots with “Chidi”, who isn't a candidate: 2.")).toBeVisible();
+  await expect(page.getByText("“Chidi” is on 2 ballots, and counts for nobody.")).toBeVisible();
+  await expect(organizer.button("Count it as: Chidy")).toBeVisible();
+  await expect(organizer.button("Answer the question")).toBeVisible();
 });

@@ -131,18 +131,15 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   const organizer = await openPhone(visit);
   const { page, press, drop } = organizer;
   const columns = page.getByRole("list", { name: "Columns" });
-  const filterBy = async (name: string): Promise<void> => {
-    await press(/^Show \d+ ignored columns$/);
-    await columns.getByRole("listitem", { name }).getByRole("button", { name: "Filter" }).click();
-  };
+  const filterBy = (name: string): Promise<void> =>
+    columns.getByRole("listitem", { name }).getByRole("button", { name: "Filter" }).click();
 
   // The rules are announced from a sample, before anyone votes.
   await organizer.open("#/request?program=stv@1.1");
   await press("Add your table");
   await drop(makeExport(10));
   await expect(columns.getByRole("listitem")).toContainText(CANDIDATES);
-  await expect(organizer.button("Show 22 ignored columns")).toBeVisible();
-  await expectWithinTwoScreens(organizer.button("Read it like this"), "the mapping's button");
+  await expect(organizer.button("Show 4 ignored columns")).toBeVisible();
   await press("Check your columns");
   await look(page, "count-mapping");
   await filterBy("Response Type");
@@ -153,6 +150,9 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await columns.getByText("Make this filter public").click();
   await expect(page.getByText(/The private filter/)).toBeHidden();
   await assertAccessible(page, "the mapping");
+  await press("Ignore the 17 undecided columns");
+  await expect(organizer.button("Read it like this")).toBeDisabled();
+  await press("The lowest: 1 is best");
   await press("Read it like this");
   await press("Fill in the settings");
   await page.keyboard.insertText("1");
@@ -172,12 +172,14 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await organizer.open("#/request?program=stv@1.1");
   await page.getByRole("textbox", { name: "People to elect" }).fill("1");
   await drop(votes.replace("Preview", "Spam"));
-  await expect(page.getByText(/the new value "Spam"/)).toBeVisible();
+  await expect(page.getByText(/the new value “Spam”/)).toBeVisible();
   await drop(votes);
   await expect(page.getByText("60 rows: 48 counted, 12 left out.")).toBeVisible();
 
   // One voter can be left out without being named.
   await press("Change columns and rows");
+  await expectWithinTwoScreens(organizer.button("Read it like this"), "the mapping's button");
+  await press("Show 21 ignored columns");
   await filterBy("Email");
   await page.getByLabel("Find a value").fill("voter41");
   await columns.getByText("voter41@club.example (1)", { exact: true }).click();

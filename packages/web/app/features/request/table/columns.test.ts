@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { emptyDraft } from "../draft.ts";
+import { emptyDraft, type MappedTable } from "../draft.ts";
 import { describeReport, howRead } from "./how-read.ts";
 import { getCustomProgramFiles } from "./prepare.ts";
 import { openSheet, type ReadyTable, readSheet } from "./sheet.ts";
@@ -81,4 +81,25 @@ it("only a table with exactly the program's headings is settled without a click"
   assert.equal(await isSettled("Group,Amount\nA,5\n"), true);
   assert.equal(await isSettled("Shop,Amount\nA,5\n"), false);
   assert.equal(await isSettled("group,amount,Status\nA,5,Failed\n"), false);
+});
+
+it("accepting a mapping answers for its columns and scale, but not for its filters or its ballots", async () => {
+  const text = "Ward,Rank [Ada],Rank [Bo]\nN,1,2\nN,top,1\nS,top,2\n";
+  const opened = await openSheet({ name: "a.csv", bytes: Buffer.from(text) }, { example: "stv" });
+  const show = (mapped?: MappedTable) => opened.prepare({}, "candidates=Ada; Bo", [], mapped).shown ?? assert.fail();
+  const { key, mapping: proposal } = show();
+  const mapping = { ...proposal, unique: undefined, ignore: ["Ward"] };
+  const listOpen = (changes: Partial<MappedTable>): string => {
+    const { open, isSettled } = show({ key, mapping, isAccepted: false, ...changes });
+    return isSettled ? "settled" : open.map(({ kind }) => kind).join();
+  };
+
+  assert.equal(listOpen({}), "direction,unused,otherText");
+  assert.equal(listOpen({ ignored: ["Ward"], hasDirection: true }), "otherText");
+  assert.equal(listOpen({ isAccepted: true }), "otherText");
+
+  const confirmed = { ...mapping, confirmed: ["top"] };
+  assert.equal(listOpen({ isAccepted: true, mapping: confirmed }), "settled");
+  const filtered = { ...confirmed, ignore: [], where: { Ward: { keep: ["N", "S"] } } };
+  assert.equal(listOpen({ isAccepted: true, mapping: filtered }), "public");
 });
