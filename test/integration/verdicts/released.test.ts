@@ -123,7 +123,7 @@ const EARLIER_SCRIPTS: Readonly<Record<string, Runtime | undefined>> = {
 
 const EARLIER_VERSIONS: Readonly<Record<string, string>> = { totals: "totals@1.2", stv: "stv@1.1" };
 
-/** Says what 0.6.0 implied: a program's version, and that a filter in a hash is public unless it says otherwise. */
+/** Says what 0.6.0 implied: a program's version, and which filters are public. It took these samples' for private. */
 function toToday(source: ProgramSource): ProgramSource {
   const program = EARLIER_VERSIONS[source.program] ?? source.program;
   const { mapping, columns = {}, where = {}, ...options } = source.table ?? {};
@@ -131,7 +131,8 @@ function toToday(source: ProgramSource): ProgramSource {
   const filters = typeof mapping === "object" ? Object.entries(mapping.where ?? {}) : typed;
   if (filters.length === 0) return { ...source, program };
 
-  const stated = Object.fromEntries(filters.map(([column, filter]) => [column, { public: true, ...filter }]));
+  const isPublic = Object.keys(source.files ?? {}).length === 0;
+  const stated = Object.fromEntries(filters.map(([column, filter]) => [column, { public: isPublic, ...filter }]));
   const rest = typeof mapping === "object" ? mapping : ({ version: 1, columns, ignore: [] } as const);
   return { ...source, program, table: { ...options, mapping: { ...rest, where: stated } } };
 }
