@@ -26,6 +26,8 @@ type Case = {
   readonly sizes: readonly number[];
   readonly heading: string;
   readonly settings: readonly string[];
+  /** For a table with columns that its program doesn't read. */
+  readonly mapping?: object;
   getLine(index: number): string;
   check(output: Buffer, table: Table): Promise<Pick<ReadyRun, "matches" | "library">>;
 };
@@ -48,6 +50,7 @@ const CASES: Readonly<Record<string, Case>> = {
     sizes: [10_000, 100_000, 1_000_000],
     heading: "id,day,group,item,amount",
     settings: [],
+    mapping: { version: 1, columns: { group: "group", amount: "amount" }, ignore: ["id", "day", "item"] },
     getLine(index) {
       const day = `2026-03-${10 + (index % 19)}`;
       return [
@@ -100,6 +103,12 @@ async function measure(program: string, one: Case, table: Table): Promise<ReadyR
 
   const settings = one.settings.flatMap((setting) => ["--set", setting]);
   const options = ["--data", file, ...settings, "--wall-time", "10m", "--memory", "1G", "--home", join(folder, "home")];
+  if (one.mapping !== undefined) {
+    const mapping = join(folder, "mapping.json");
+    writeFileSync(mapping, JSON.stringify(one.mapping));
+    options.push("--mapping", mapping);
+  }
+
   const { output, ...usage } = await measureCommand(
     [process.execPath, QUORATE, "job", "preview", program, ...options],
     folder,

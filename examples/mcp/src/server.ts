@@ -26,7 +26,7 @@ const jobInput = z.strictObject({
   table: z
     .looseObject({})
     .optional()
-    .describe("How a ready program reads its table, such as { mapping } from a preview"),
+    .describe("How a ready program reads its table, such as { mapping } from a preview's error"),
 });
 
 const runInput = jobInput.extend({

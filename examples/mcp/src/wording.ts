@@ -21,7 +21,6 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/\brunJob\b/g, "run_job"],
   [/`quorate job preview`( \(in code: `estimateJob`\))?|\bestimateJob\b/g, "preview_job"],
   [/quorate program (list|show [\w-]+)/g, "list_programs"],
-  [/in the result's tables/g, "in the tables of preview_job"],
   [/pass its content with the request/g, "pass its content in files"],
   [/^data (names \d+ files.+?)Put them in an archive.*/g, "files $1Combine them, or run several jobs."],
   [/Name only those that the program reads, put them in an archive.*/g, "Combine them, or run several jobs."],

@@ -116,7 +116,10 @@ async function loadList({ token }: Payout, file: ListFile): Promise<Table & { re
     files,
     tables: [table] = [],
   } = await loading.catch((error: Error) => {
-    throw new Error(error.message.replaceAll(/table: (\{.*\})/g, (_, json: string) => toSetting(file, json)));
+    const message = error.message
+      .replaceAll(/table: (\{.*\})/g, (_, json: string) => toSetting(file, json))
+      .replace(/pass it as table\.mapping[^:]*/, () => `write it as ${toSetting(file, '{"mapping": …}')}`);
+    throw new Error(message);
   });
 
   if (table === undefined) {

@@ -1,3 +1,4 @@
+import type { TableOptions } from "quorate/sdk/node";
 import { type Address, getAddress, isAddress } from "viem";
 import * as z from "zod";
 import { readJson } from "./files.ts";
@@ -19,6 +20,8 @@ const tableSchema = z
   .strictObject({
     columns: z.record(z.string(), z.string()),
     where: z.record(z.string(), z.union([z.string(), z.array(z.string())])),
+    // The SDK checks its members.
+    mapping: z.custom<Exclude<TableOptions["mapping"], string>>((value) => typeof value === "object" && value !== null),
     encoding: z.string(),
     delimiter: z.string(),
     decimal: z.enum([".", ","]),

@@ -124,7 +124,8 @@ export async function runBackend(user: User): Promise<void> {
 
   const report = await post("may", table, 200);
   assert.match(report.result, /13\.75/);
-  for (const caveats of [report.warnings, report.tables]) assert.match(caveats.join(), /Status/);
+  assert.match(report.tables.join(), /Status/);
+  assert.match((await post("april", `${table}Cem,1,refunded\n`, 422)).error, /"Status" isn't used.*table\.mapping/s);
   const check = `npx --no-install quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`;
   assert.match(await run(`${check} || echo exit code $?`), /^Accepted by.*^exit code 6$/ms);
 

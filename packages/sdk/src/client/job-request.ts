@@ -70,7 +70,7 @@ export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
 
 /** What was also passed to `onWarning`, before anything was paid. */
 export type WithWarnings = {
-  /** What was guessed, ignored or renamed. Show them with the result. */
+  /** What was left out or renamed. Show them with the result. */
   readonly warnings: readonly string[];
 };
 
