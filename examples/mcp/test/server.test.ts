@@ -193,7 +193,10 @@ test("the SDK's advice names the tools and their arguments", async (t) => {
     warnings: (await loadProgram({ program, files, localFiles, settings })).notes,
   });
   const { run } = await start(t, load, 600_000);
-  const table = { program: "totals", files: { "t.csv": "Group,Amount,Status\nAda,1,paid\nBo,2,refunded\nAda,4,paid\n" } };
+  const table = {
+    program: "totals",
+    files: { "t.csv": "Group,Amount,Status\nAda,1,paid\nBo,2,refunded\nAda,4,paid\n" },
+  };
 
   for (const [job, advice] of [
     [table, /"Status" isn't used.*pass it as table\.mapping/s],

@@ -4,10 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
+import type { FatalError } from "@quorate/core";
 import { postgresStore } from "@quorate/postgres";
 import { type Connection, checkCertificate, encodeCertificate, type JobRequest, parseCertificate } from "@quorate/sdk";
 import { listRuns, type RunOptions } from "@quorate/sdk/internal/jobs";
-import { connect, loadProgram } from "@quorate/sdk/node";
+import { connect, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
 import { fakeClock, startLimitedNode } from "@quorate/testkit";
 import { encodeFunctionData, type Hex, pad } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
@@ -85,10 +86,20 @@ test("a directory of f63ebccb keeps its job, which still counts against that day
   await assert.rejects(reserveDailyBudget(client, { escrow: left + 1n }, {}), { code: "DAILY_BUDGET_SPENT" });
 });
 
+/** Loads totals with a mapping whose filter doesn't say whether it's public, as the error proposes. */
+async function loadWithProposal(data: string, mapping: string): Promise<LoadedProgram> {
+  const error = await loadProgram({ program: "totals", data, table: { mapping } }).then(
+    () => assert.fail("It didn't ask."),
+    (thrown: FatalError) => thrown,
+  );
+  assert.match(error.message, /doesn't say whether it's public/);
+  return await loadProgram({ program: "totals", data, table: { mapping: JSON.parse(String(error.details?.mapping)) } });
+}
+
 test("a table mapping of f63ebccb selects the same rows", async (t) => {
   const { folder } = await openSample(t);
   const mapping = join(folder, "mappings/totals-45392547b9b6.json");
-  const { files } = await loadProgram({ program: "totals", data: join(folder, "gifts.csv"), table: { mapping } });
+  const { files } = await loadWithProposal(join(folder, "gifts.csv"), mapping);
 
   assert.equal(new TextDecoder().decode(files.get("gifts.csv")), "group,amount\nNorth,25\nSouth,30\nNorth,5\n");
 });
@@ -141,7 +152,9 @@ test("a directory of d86bb7be keeps each run's status, and an erased id never pa
 test("a repeated call finds its run of d86bb7be, with its keys and its warning", async (t) => {
   const { quorate, runs, warnings } = await openRuns(t, "d86bb7be");
 
+  // Its columns were guessed, which would stop a new job.
   await assertResumed(quorate, runs.finished);
+  assert.match(warnings.pop() ?? "", /was paid for .* read differently/);
   assert.deepEqual(warnings.splice(0), runs.finished.warnings);
 
   // These are scripts, whose package has a launcher now.
@@ -166,8 +179,10 @@ test("the table mappings of d86bb7be select the same rows", async (t) => {
     ["gifts.csv", "work/gifts.mapping.json", "Pool,25\nPark,40\nPark,15\nPark,32\nPool,11"],
     ["gifts.csv", "work/private.mapping.json", "Pool,25\nPark,40\nPark,15\nPark,32"],
   ] as const) {
-    const table = { mapping: join(folder, mapping) };
-    const { files } = await loadProgram({ program: "totals", data: join(folder, "work", file), table });
+    const [data, path] = [join(folder, "work", file), join(folder, mapping)];
+    const { files } = await (file === "gifts.csv"
+      ? loadWithProposal(data, path)
+      : loadProgram({ program: "totals", data, table: { mapping: path } }));
     assert.equal(new TextDecoder().decode(files.get(file)), `group,amount\n${rows}\n`);
   }
 });

@@ -25,10 +25,17 @@ import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 
 const script = { program: "main.js", files: { "main.js": "print(42)" }, maxPrice: "1", spares: 0 };
+const mapping = {
+  version: 1,
+  columns: { group: "Group", amount: "Amount" },
+  where: { Status: { keep: ["Paid"], public: false } },
+  ignore: [],
+} as const;
 const table = {
   ...script,
   program: "totals",
   files: { "gifts.csv": "Group,Amount,Status\nA,60,Paid\nA,400,Refunded\n" },
+  table: { mapping },
 };
 const invoice = { ...script, id: "invoice" };
 const DECLINE = { confirm: () => false };
@@ -117,14 +124,13 @@ describe("a repeated call", () => {
 
   it("pays with today's mapping if its request is unpaid, and warns if another one was paid for", async (t) => {
     const { quorate } = await setUp(t);
-    const guessed = { ...table, id: "gifts" };
-    const { mapping = assert.fail() } = (await loadProgram(pickOptions(table, PROGRAM_SOURCE))).tables?.[0] ?? {};
-    const stated = { ...guessed, table: { mapping: { ...mapping, endsWithTotal: false } } };
-    await assert.rejects(quorate.runJob(guessed, DECLINE), { code: "RUN_DECLINED" });
+    const first = { ...table, id: "gifts" };
+    const stated = { ...first, table: { mapping: { ...mapping, endsWithTotal: false } } };
+    await assert.rejects(quorate.runJob(first, DECLINE), { code: "RUN_DECLINED" });
 
     const { jobId } = await quorate.runJob(stated);
     assert.match(readDataNote(await quorate.client.requester.fetchPackage(jobId)) ?? "", /endsWithTotal/);
-    assert.match((await quorate.runJob(guessed)).warnings.join(), /paid for with another mapping/);
+    assert.match((await quorate.runJob(first)).warnings.join(), /paid for with another mapping/);
   });
 
   it("replaces a batch's unpaid request, whose note about the table may be outdated", async (t) => {
@@ -175,8 +181,8 @@ describe("a run's id", () => {
     assert.equal((await quorate.getRun("gifts"))?.status, "running");
 
     const output = await quorate.resumeRun("gifts");
-    assert.match(output.text, /460/);
-    assert.match(output.warnings.join(), /Ignored: "Status"/);
+    assert.match(output.text, /"total": "60"/);
+    assert.match(output.warnings.join(), /the filter on "Status" is private/);
     assert.equal(JSON.stringify(output.tables), JSON.stringify(expected.tables));
     assert.doesNotMatch([...values.values()].join(), /gifts\.csv/);
 
