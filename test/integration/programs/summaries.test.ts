@@ -63,10 +63,13 @@ test("says who leaves a count and why", async () => {
     (await summarize(program, `ballots,1,2\n${lines}\n`, ...settings))?.rounds?.map(({ event }) => event);
   const byOrder = "Bo and Cy tie for the fewest votes. Cy comes first in the order for ties, and is out.";
 
-  for (const [program, ...settings] of [["stv@1.1"], ["stv", "candidates=Ada; Bo; Cy"]] as const) {
-    const tie = [program, "3,Ada,\n2,Bo,\n2,Cy,Bo", "seats=1", "ties=Cy; Bo", ...settings] as const;
-    assert.deepEqual(await getEvents(...tie), [byOrder, "Bo has enough votes and is elected."]);
-    assert.deepEqual(await getEvents(...tie, "method=scottish"), [
+  for (const program of ["stv@1.1", "stv"]) {
+    const candidates = program === "stv" ? ["candidates=Ada; Bo; Cy"] : [];
+    const settings = ["seats=1", "ties=Cy; Bo", ...candidates];
+    const tie = "3,Ada,\n2,Bo,\n2,Cy,Bo";
+
+    assert.deepEqual(await getEvents(program, tie, ...settings), [byOrder, "Bo has enough votes and is elected."]);
+    assert.deepEqual(await getEvents(program, tie, ...settings, "method=scottish"), [
       "The first choices are counted.",
       `${byOrder} Bo has enough votes and is elected.`,
     ]);
