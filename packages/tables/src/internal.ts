@@ -37,7 +37,6 @@ export type { PreparedTable, PrepareOptions } from "./prepare-types.ts";
 export { splitJsonArray, splitJsonObject, toJsonCell } from "./printed-json.ts";
 export { type ProgramHeading, readProgramHeading, readProgramRows } from "./program-table.ts";
 export { type Cells, interpretCells, readCells } from "./read-table.ts";
-export { describeGuessedLines } from "./report.ts";
 export { selectColumns } from "./select-columns.ts";
 export { requireTableSize } from "./table-size.ts";
 export type { DecidingOption, Doubt, InterpretedTable, LeftOut, TableDoubt } from "./types.ts";

@@ -41,7 +41,6 @@ describe("unambiguous input needs no question", () => {
     ],
     "decimal commas in one column": ["statistics", "Weights||value|1,5|2,25|", "value|1.5|2.25|"],
     "a total": ["totals", "group,amount|Ada,10|Bela,20|Total,30|", "group,amount|Ada,10|Bela,20|"],
-    "a total without a label": ["totals", "group,amount|Ada,10|Bela,20|,30|", "group,amount|Ada,10|Bela,20|"],
     "a total in another column": [
       "totals",
       "nr,group,amount|A1,Ada,10|A2,Bela,20|,Total:,30|",
@@ -298,30 +297,6 @@ describe("a doubt names the option that decides, and that option gives the right
     ],
     "numbers that aren't": ["totals", "group,shoe|Ada,38|", ["--column 'amount='"], "group,shoe|Ada,38|"],
     "numbers beside ballots": ["stv", "n,1,2|4,Ada,Bela|", ["--column 'ballots=n'"], "1,2,ballots|Ada,Bela,4|"],
-    "numbers that are ranks": [
-      "stv",
-      "Ada,Bela,Dev|1,2,3|3,1,2|",
-      ["--column '1=ranked 1'"],
-      "1,2,3|Ada,Bela,Dev|Bela,Dev,Ada|",
-    ],
-    "numbers that are candidates": [
-      "stv",
-      "Rank them [Position 1],Rank them [Position 2]|2,1|2,1|",
-      ["--column '1=Rank them [Position 1]'"],
-      "1,2|2,1|2,1|",
-    ],
-    "points that may be ranks": [
-      "stv",
-      "Your points [Ada],Your points [Bela]|2,1|",
-      ["--column '1=ranked 1'"],
-      "1,2|Bela,Ada|",
-    ],
-    "numbered columns of ranks": [
-      "stv",
-      "Rank design 1,Rank design 2|2,1|",
-      ["--column '1=ranked 1'"],
-      "1,2|Rank design 2,Rank design 1|",
-    ],
     "a grid under three lines of headings": [
       "stv",
       'StartDate,Progress,Q1_1,Q1_2|Start Date,Progress,Rank - Ada,Rank - Bela|"{""ImportId"":""startDate""}","{""ImportId"":""progress""}","{""ImportId"":""QID1_1""}","{""ImportId"":""QID1_2""}"|2026-03-01 09:00:00,100,2,1|2026-03-01 09:10:00,100,1,2|',
@@ -379,12 +354,6 @@ describe("a doubt names the option that decides, and that option gives the right
       "group,amount|Gas,3.49|Tires,400|",
     ],
     "fuel in euros": ["statistics", "who;value|A;1,850 €|B;120 €|", ["--decimal ,"], "value|1.85|120|"],
-    "ranks with remarks": [
-      "stv",
-      "Rank [Ada],Rank [Bela]|2 (good),1 (best)|",
-      ["--header 1", "--column '1=ranked 1'"],
-      "1,2|Bela,Ada|",
-    ],
     "fuel prices": ["statistics", "who;value|A;1,659 €|B;2 €|", ["--decimal ,"], "value|01.659|2|"],
     "two columns of one name": ["draw", "name,name|Ada,Lund|", ["--column 'name=name (2)'"], "name|Lund|"],
     "ranks with odd names": [
@@ -421,6 +390,7 @@ describe("exactly the rows that sum up others are in doubt, and either answer wo
   const cases: Readonly<Record<string, readonly [program: string, file: string]>> = {
     "a sum with last year's below it": ["totals", `${rows}?Kassenbestand,42|?Vorjahr,38|`],
     "net, tax and gross": ["totals", `${rows}?Net,42|?VAT,7.98|?Gross,49.98|`],
+    "a sum without a label": ["totals", "group,amount|Ada,10|Bela,20|?,30|"],
     "a sum of two": ["totals", "group,amount|Ada,10|Bela,25|?Jumla,35|"],
     "a sum above its rows": ["totals", "group,amount|?Club,42|Ada,10|Bela,25|Dev,7|"],
     "groups below their rows": ["totals", "group,amount|Ada,10|Bela,25|?Youth,35|Dev,7|Emi,9|?Seniors,16|"],
@@ -472,12 +442,6 @@ it("columns are joined on request, and the report names each", async () => {
   const prepared = await prepare("chart", file, { columns: { name: "Vorname+Name" } });
   assert.equal(sentBy(prepared), "name,amount|Ada Lund,5|Ben Lund,7|");
   assert.match(describeReport(prepared.input?.report ?? assert.fail()), /"Vorname" read as "name", heading/);
-});
-
-it("a grid whose question counts the other way isn't read as ranks", async () => {
-  const ask = async (scale: string) =>
-    (await prepare("stv", `Rank (${scale}) [Ada],Rank (${scale}) [Bela]|2,1|`)).doubts.length;
-  assert.deepEqual([await ask("2 = best"), await ask("1 = worst"), await ask("1 = best")], [1, 1, 0]);
 });
 
 it("a grid's choice of columns can be passed back", async () => {

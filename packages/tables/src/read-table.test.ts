@@ -69,8 +69,11 @@ describe("a table", () => {
     assert.deepEqual((await read(text, { delimiter: ";" })).rows, [["0.05"], ["1"], ["0.10"]]);
   });
 
-  it("of two columns loses its subtotals, and keeps a company called Total", async () => {
-    const { rows } = await read("id;pay\nA;1\nSubtotal Sales;1\nTotal Energies;2\nSumme Einkauf;2\nB;3\n");
+  it("of two columns asks about its subtotals, and keeps a company called Total", async () => {
+    const text = "id;pay\nA;1\nSubtotal Sales;1\nTotal Energies;2\nSumme Einkauf;2\nB;3\n";
+    await assert.rejects(read(text), /Is line 3 a total/);
+
+    const { rows } = await read(text, { skipLines: [3, 5] });
     assert.deepEqual(
       rows.map(([id]) => id),
       ["A", "Total Energies", "B"],

@@ -1,5 +1,4 @@
 import { oneLine } from "@quorate/core/internal";
-import { toFlag } from "./answers.ts";
 import { nameLines } from "./internal/rows/line-numbers.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
 import { groupByReason } from "./mapping/left-out-rows.ts";
@@ -77,32 +76,6 @@ export function describeReport(
     ...(dates === undefined ? [] : [`dates with the ${dates === "dmy" ? "day" : "month"} first`]),
   ];
   return oneLine(facts.join(", "));
-}
-
-/**
- * Warns about the lines that could be data or totals, if there are any.
- *
- * @param spell Formats an answer as an option.
- */
-export function describeGuessedLines(
-  file: string,
-  { rows, leftOut, guessedLines = [] }: Pick<TableReport, "rows" | "leftOut" | "guessedLines">,
-  spell: typeof toFlag = toFlag,
-): readonly string[] {
-  const dropped = new Set(leftOut.flatMap(({ line, why }) => (why === LEFT_OUT_REASONS.total ? line : [])));
-
-  return [true, false].flatMap((isDropped) => {
-    const lines = guessedLines.filter((line) => dropped.has(line) === isDropped);
-    if (lines.length === 0) return [];
-
-    const doubt = { option: "lines", question: "", readings: [], lines };
-    const [total, was] = lines.length === 1 ? ["a total", "was"] : ["totals", "were"];
-    return (
-      `${file}: ${nameLines(lines)} could be data or ${total}, and ${was} ${isDropped ? "left out" : "taken as data"}: ` +
-      `${rows + leftOut.length} rows = ${rows} counted + ${leftOut.length} left out. ` +
-      `Add ${spell(doubt, "keep")} for data, or ${spell(doubt, "skip")} for ${total}.`
-    );
-  });
 }
 
 const REASONS: Readonly<Record<string, string>> = {

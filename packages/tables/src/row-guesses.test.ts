@@ -45,15 +45,17 @@ const cases: Record<string, [text: string, leftOut: number[], guessed: number[]]
 
 for (const [title, [text, leftOut, guessed]] of Object.entries(cases)) {
   test(title, async () => {
-    assert.deepEqual(await read(text), { leftOut, guessed, asked: [] });
+    assert.deepEqual(await read(text, { expected: { columns: [], guessesTotals: true } }), {
+      leftOut,
+      guessed,
+      asked: [],
+    });
+    assert.deepEqual((await read(text)).asked, guessed);
 
-    const expected = { columns: [], canAsk: true };
-    assert.deepEqual((await read(text, { expected })).asked, guessed);
-
-    const skipped = await read(text, { expected, skipLines: guessed });
+    const skipped = await read(text, { skipLines: guessed });
     assert.deepEqual(skipped, { leftOut: [...new Set([...leftOut, ...guessed])], guessed: [], asked: [] });
 
-    const kept = await read(text, { expected, keepLines: guessed });
+    const kept = await read(text, { keepLines: guessed });
     assert.deepEqual(kept, { leftOut: leftOut.filter((line) => !guessed.includes(line)), guessed: [], asked: [] });
   });
 }

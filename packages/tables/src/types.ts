@@ -48,8 +48,8 @@ export type Expected = {
   readonly hasNoTotals?: boolean | undefined;
   /** Asterisks mark totals. Default: only between vertical bars, as in SAP's lists. */
   readonly hasStarredTotals?: boolean | undefined;
-  /** A person can answer, so the lines that would be in `guessedLines` are doubts instead. */
-  readonly canAsk?: boolean | undefined;
+  /** A line that could be data or a total gets its likelier reading instead of a doubt, as it did in stored jobs. */
+  readonly guessesTotals?: boolean | undefined;
 };
 
 /** An option that specifies a file's format. */
@@ -151,6 +151,6 @@ export type Tally = {
   readonly keptLines: readonly number[];
   /** Rows that count although the workbook hides them. */
   readonly hiddenLines: readonly number[];
-  /** Rows that could be data or totals, and got the likelier reading. Absent if there are none. Warn about them. */
+  /** Rows that could be data or totals, and got the likelier reading. Only with `guessesTotals`. */
   readonly guessedLines?: readonly number[];
 };

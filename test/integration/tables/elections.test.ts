@@ -1,10 +1,12 @@
-// Announced counts, from a form's export to the verdict. Nothing that a voter enters may stop one or turn it amber.
+// Announced counts, from a form's export to the verdict. Nothing that a voter enters may turn one amber, or stop an
+// organizer who confirms it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDataNote, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { checkCertificate, hashRules } from "@quorate/sdk/certificates";
 import { canShowBallots } from "@quorate/sdk/internal";
+import type { ConfirmMapping } from "@quorate/sdk/internal/node";
 import { type LoadedProgram, loadProgram } from "@quorate/sdk/node";
 import { makePackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
@@ -26,6 +28,19 @@ const VOTERS = { unique: "Email", time: "Timestamp" };
 function load({ settings, mapping }: Rules, file?: Uint8Array | string): Promise<LoadedProgram> {
   const files = file === undefined ? {} : { "votes.csv": file };
   return loadProgram({ program: "stv", settings, files, table: mapping && { mapping } });
+}
+
+/** The organizer leaves every doubtful text as it's read. */
+function loadConfirmed(rules: Rules, file: Uint8Array): Promise<LoadedProgram> {
+  const confirmMapping: ConfirmMapping = async (_, { proposal, view }) => ({
+    ...proposal,
+    confirmed: view(proposal).questions.flatMap((question) => ("text" in question ? question.text : [])),
+  });
+  const { settings, mapping } = rules;
+  return loadProgram(
+    { program: "stv", settings, files: { "votes.csv": file }, table: { mapping } },
+    { confirmMapping },
+  );
 }
 
 async function check(pkg: LoadedProgram, rules: Rules, table?: Uint8Array) {
@@ -175,12 +190,12 @@ test(`an announced count ends green, adds up, and ignores the order of its rows 
     const { heading, rows, format, encoding, settings, mapping } = drawn;
     const rules = { settings, mapping: { ...mapping, encoding: STATED[encoding] } };
     const file = save([heading, ...rows], format, encoding);
-    const pkg = await load(rules, file);
+    const pkg = await loadConfirmed(rules, file);
     assert.doesNotMatch(getSent(pkg) + readDataNote(pkg), /zqx/i);
     assert.ok(canShowBallots(pkg));
 
     const shuffled = generate(fc.shuffledSubarray, rows, { minLength: rows.length });
-    const other = await load(rules, save([heading, ...shuffled], format, encoding));
+    const other = await loadConfirmed(rules, save([heading, ...shuffled], format, encoding));
     assert.deepEqual([other.manifest, getSent(other)], [pkg.manifest, getSent(pkg)]);
 
     for (const table of [undefined, file]) {

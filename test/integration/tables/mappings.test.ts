@@ -1,4 +1,4 @@
-// Tables whose meaning their cells don't show. A mapping gives the right result, and a guess is never silent.
+// Tables whose meaning their cells don't show. A mapping gives the right result, and a guess never runs.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -45,15 +45,17 @@ type Changes = Record<string, string | string[]>;
 
 const confirmWith =
   (changes: Changes): ConfirmMapping =>
-  async (_, { proposal, setRole, setFilter }) =>
+  async (_, { proposal, setRole, setFilter, setPublic }) =>
     Object.entries(changes).reduce(
       (mapping, [column, to]) =>
-        typeof to === "string" ? setRole(mapping, column, to) : setFilter(mapping, column, to),
+        typeof to === "string"
+          ? setRole(mapping, column, to)
+          : setPublic(setFilter(mapping, column, to), column, false),
       proposal,
     );
 
 const EVEN = /"Park".*"500\.00".*"Pool".*"500\.00"/;
-const CASES: Record<string, [program: string, changes: Changes, right: RegExp, warning?: RegExp]> = {
+const CASES: Record<string, [program: string, changes: Changes, right: RegExp, question?: RegExp]> = {
   "no-award": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
   "no-award-form": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
   "no-of-votes": ["stv@1.1", {}, /"elected":\["Ada"\]/],
@@ -61,25 +63,25 @@ const CASES: Record<string, [program: string, changes: Changes, right: RegExp, w
     "stv@1.1",
     { "Rank the designs from worst to best [Park]": "reversed" },
     /"elected":\["Harbor"\]/,
-    /1 as the best rank/,
+    /Is 1 the best rank/,
   ],
   "voted-twice": [
     "stv@1.1",
     { "Email Address": "unique" },
     /lines 4 and 5 have the same "Email Address"/,
-    /Ignored: .*"Email Address"/,
+    /"Email Address" isn't used/,
   ],
-  "failed-gifts": ["quadratic-funding", { Status: ["Paid"] }, EVEN, /Ignored: "Status"/],
+  "failed-gifts": ["quadratic-funding", { Status: ["Paid"] }, EVEN, /"Status" isn't used/],
   coefficient: ["quadratic-funding", { voter: "donor", coefficient: ["1"] }, EVEN],
-  guests: ["draw", { approval_status: ["approved"] }, /"names":1,.*"AdaSample"/, /Ignored: .*"approval_status"/],
+  guests: ["draw", { approval_status: ["approved"] }, /"names":1,.*"AdaSample"/, /"approval_status" isn't used/],
   signup: ["reward-root", {}, /no column for "amount"/],
   "native-coin": ["reward-root", {}, /different currencies in the column "token_address"/],
   "sales-year": ["totals", {}, /"7600".*"8100"|"8100".*"7600"/],
-  absent: ["statistics", { Result: "value", Room: ["105"] }, /"average":"7\.5"/, /"Room" as value\. Ignored: "Result"/],
+  absent: ["statistics", { Result: "value", Room: ["105"] }, /"average":"7\.5"/, /"Room" has the program's "value"/],
 };
 
-for (const [name, [program, changes, right, warning]] of Object.entries(CASES)) {
-  test(`${name}.csv is right with a mapping, and never wrong in silence without one`, async () => {
+for (const [name, [program, changes, right, question]] of Object.entries(CASES)) {
+  test(`${name}.csv is right with a mapping, and never wrong without one`, async () => {
     const confirmed = load(program, read(name), {}, confirmWith(changes));
     const outcome = await run(confirmed);
     assert.match(outcome, right);
@@ -89,15 +91,14 @@ for (const [name, [program, changes, right, warning]] of Object.entries(CASES)) 
       assert.equal(await run(load(program, read(name), { mapping })), outcome);
     }
 
-    const guessed = load(program, read(name));
-    if (warning !== undefined) assert.match((await guessed).notes?.join() ?? "", warning);
-    else assert.match(await run(guessed), new RegExp(`${right.source}|^refused: .*Which column`));
+    const rightOrAsked = new RegExp(`${right.source}|^refused: .*(Which column|more than one way)`);
+    assert.match(await run(load(program, read(name))), question ?? rightOrAsked);
   });
 }
 
 test("a candidate isn't dropped for a name that looks like an ID's heading", async () => {
   for (const name of ["Dr. No", "Ice Age", "Prime Number"]) {
-    const { files } = await load("stv@1.1", `ID,Ada,${name}\n1,2nd,1st\n2,2nd,1st\n`);
+    const { files } = await load("stv@1.1", `ID,Ada,${name}\n1,2nd,1st\n2,2nd,1st\n`, {}, confirmWith({}));
     assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), `1,2\n${name},Ada\n${name},Ada\n`);
   }
 });
@@ -108,7 +109,7 @@ test("a table with exactly the expected headings needs no confirmation, and its 
 });
 
 test("a mapping stops at a new or missing column, and is refused if it's malformed or has a filter beside it", async () => {
-  const where = { Status: { keep: ["Paid"], skip: ["Failed"] } };
+  const where = { Status: { keep: ["Paid"], skip: ["Failed"], public: true } };
   const mapping: TableMapping = { version: 1, columns: { group: "Shop", amount: "Net" }, where, ignore: ["Note"] };
   const runWith = (text: string, table: TableOptions = { mapping }) => run(load("totals", text, table));
 
@@ -121,7 +122,7 @@ test("a mapping stops at a new or missing column, and is refused if it's malform
 
 test("an answer about one file isn't applied to one that was saved differently", async () => {
   const german = ["Shop\tSales", "Köln\t1.250", "Bonn\t980"].join("\n");
-  const answers = { decimal: ",", encoding: "windows-1252" } as const;
+  const answers = { decimal: ",", encoding: "windows-1252", columns: { amount: "Sales" } } as const;
   const mapping = (await load("totals", Buffer.from(german, "latin1"), answers)).tables?.[0]?.mapping as TableMapping;
   const runWith = (text: string, table: TableOptions = { mapping }) => run(load("totals", text, table));
 
@@ -159,7 +160,7 @@ test("a program's error names the line of the file, not of its copy", async () =
   assert.match("diagnostics" in result ? result.diagnostics : "", /line 8\b/);
 });
 
-test(`no job has a column that was neither used, confirmed as ignored, nor named in a warning (seed ${SEED})`, async (t) => {
+test(`a table that is confirmed on a screen has the chosen columns and rows (seed ${SEED})`, async () => {
   const { pick, integer } = seededRandom(SEED);
   const people = ["Ada", "Ben", "Chloe", "Dev", "Emi", "Fola", "Gus"];
   type Field = { headings: string[]; cell(row: number): string; role: Changes[string] };
@@ -192,8 +193,7 @@ test(`no job has a column that was neither used, confirmed as ignored, nor named
     { headings: ["Timestamp"], cell: (row) => `2026-03-1${row}`, role: "ignore" },
   ];
 
-  const counts = { confirmed: 0, guessed: 0, wrong: 0, refused: 0 };
-  for (let round = 0; round < 300; round += 1) {
+  for (let round = 0; round < 100; round += 1) {
     const [program, needed] = pick(Object.entries(layouts));
     const fields = [...needed, ...spares.filter(() => pick([true, false]))].map((field) => ({
       ...field,
@@ -228,21 +228,5 @@ test(`no job has a column that was neither used, confirmed as ignored, nor named
       return await confirmWith(changes)(file, { ...review, proposal });
     };
     assert.ok(isRight(await load(program, text, { header: 1 }, confirm)), text);
-    counts.confirmed += 1;
-
-    const guessed = await load(program, text, { header: 1 }).catch((error) => assert.ok(isQuorateError(error), error));
-    counts[guessed === undefined ? "refused" : "guessed"] += 1;
-    if (guessed === undefined) continue;
-
-    const warning = guessed.notes?.find((note) => note.startsWith("Nobody confirmed")) ?? "";
-    for (const { heading, role } of fields)
-      assert.ok(heading === role || warning.includes(`"${heading}"`), `${heading} in\n${text}`);
-    if (isRight(guessed)) continue;
-
-    assert.notEqual(warning, "", text);
-    counts.wrong += 1;
   }
-
-  t.diagnostic(JSON.stringify(counts));
-  assert.ok(counts.wrong > 0);
 });

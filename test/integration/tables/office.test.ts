@@ -75,14 +75,10 @@ it("neither a title nor a heading takes part in a draw, and the first person of 
   assert.equal(getResult(await preview("draw", list, DRAW, ["--header", "0"])).names, 4);
 });
 
-it("a draw says which columns don't count, and asks about numbers that may be tickets", async () => {
-  const list = "name,tickets\nAda,50\nBen,1\n";
-  assert.match(getSummary(await preview("draw@1.0", list, DRAW)), /column "tickets" not used/);
-  assert.match(getSummary(await preview("draw", list.replace("tickets", "points"), DRAW)), /column "points" not used/);
-  assert.deepEqual(getAdvice(await preview("draw", list.replace("tickets", "entries"), DRAW)), [
-    "--column tickets=entries",
-    "--column tickets=",
-  ]);
+it("a draw stops at numbers that may be tickets, and a note stops nothing", async () => {
+  const outcome = await preview("draw", "name,points\nAda,50\nBen,1\n", DRAW);
+  assert.match("refusal" in outcome ? outcome.refusal : "", /"points" isn't used, but has numbers/);
+  assert.match(getSummary(await preview("draw", "name,why\nAda,came late\nBen,\n", DRAW)), /column "why" not used/);
 });
 
 it("a total isn't added to the sum, unless somebody says that it's data", async () => {

@@ -16,7 +16,12 @@ const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_
  */
 export type Outcome =
   | { readonly result: string; readonly sent: Uint8Array; readonly report: FileReport | undefined }
-  | { readonly refusal: string; readonly advice: readonly (readonly [flag: string, value: string])[] };
+  | {
+      readonly refusal: string;
+      readonly advice: readonly (readonly [flag: string, value: string])[];
+      /** The flags that confirm its guessed roles, if nothing else is open. */
+      readonly confirming?: readonly string[];
+    };
 
 const results = new Map<string, Promise<{ readonly isOk: boolean; readonly text: string }>>();
 
@@ -60,7 +65,9 @@ export async function preview(
       error.message.matchAll(/^ {2}(--[a-z-]+) (?:'([^']*)'|(\S+))/gm),
       ([, flag = "", quoted, bare = ""]) => [flag, quoted ?? bare] as const,
     );
-    return { refusal: error.message, advice };
+    const [shortcut = ""] = /Or just add .*/.exec(error.message) ?? [];
+    const confirming = [...shortcut.matchAll(/--column '([^']*)'/g)].flatMap(([, role = ""]) => ["--column", role]);
+    return { refusal: error.message, advice, confirming };
   }
 }
 

@@ -22,9 +22,9 @@ async function certify(pkg: Package, table?: string) {
   return await checkCertificate(certificate, { client: market.client, accepts });
 }
 
-test(`each row is counted, or left out for its reason, and none is misjudged in silence (seed ${SEED})`, async (t) => {
+test(`each row is counted, or left out for its reason, and none is misjudged (seed ${SEED})`, async (t) => {
   const { pick, integer } = seededRandom(SEED);
-  const counts = { right: 0, warned: 0, refused: 0 };
+  const counts = { right: 0, refused: 0 };
 
   for (let round = 0; round < 200; round += 1) {
     const hasEmail = pick([true, false]);
@@ -81,17 +81,12 @@ test(`each row is counted, or left out for its reason, and none is misjudged in 
     }
 
     const scripted = await load(text).catch((error) => assert.ok(isQuorateError(error, "USAGE_FILE"), error));
-    const misjudged = scripted && listMisjudged(scripted);
-    for (const line of misjudged ?? []) {
-      assert.ok(scripted?.tables?.[0]?.guessedLines?.includes(line), `line ${line} of\n${text}`);
-      assert.match(scripted?.notes?.join() ?? "", /could be data or/);
-    }
-    if (misjudged === undefined) counts.refused += 1;
-    else counts[misjudged.length === 0 ? "right" : "warned"] += 1;
+    if (scripted !== undefined) assert.deepEqual(listMisjudged(scripted), [], text);
+    counts[scripted === undefined ? "refused" : "right"] += 1;
   }
 
   t.diagnostic(JSON.stringify(counts));
-  assert.ok(counts.warned > 0);
+  assert.ok(counts.right > 0 && counts.refused > 0);
 });
 
 test(`nothing from a column that identifies people is in a job or its certificate (seed ${SEED})`, async () => {
@@ -117,9 +112,12 @@ test(`nothing from a column that identifies people is in a job or its certificat
     const keep = pick([[one], people.filter((person) => person !== one), people]);
     const mapping = { version: 1, columns: { group: "group", amount: "amount" }, ignore: [] } as const;
     const pkg = await pick([
-      () => load(text),
+      () => load(text, {}, { confirmMapping: async (_, { proposal }) => proposal }),
       () => load(text, { where: { [heading]: keep } }),
-      () => load(text, { mapping: { ...mapping, where: { [heading.toUpperCase()]: { keep, skip: people } } } }),
+      () =>
+        load(text, {
+          mapping: { ...mapping, where: { [heading.toUpperCase()]: { keep, skip: people, public: false } } },
+        }),
       () => load(text, { mapping: { ...mapping, ignore: [heading] } }),
       () => load(text, {}, { confirmMapping: async (_, { exclude, proposal }) => exclude(proposal, heading, [one]) }),
     ])();

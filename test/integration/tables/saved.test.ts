@@ -112,7 +112,13 @@ for (const name of new Set(programs.map(({ name }) => (name === "stv" ? "stv@1.1
     for (let variant = 0; variant < VARIANTS; variant += 1) {
       const saved = save(known, random);
       const flags: string[] = [];
-      let outcome = await preview(name, saved.bytes, settings);
+      // Other headings than the program's take a confirmation, and the result shows whether the guess was right.
+      const confirmRoles = async (): Promise<Outcome> => {
+        const first = await preview(name, saved.bytes, settings, flags);
+        if (!("refusal" in first && first.confirming?.length)) return first;
+        return await preview(name, saved.bytes, settings, [...flags, ...first.confirming]);
+      };
+      let outcome = await confirmRoles();
       const why = (): string =>
         `SEED=${SEED}, variant ${variant} ${flags.join(" ")}\n${saved.how}\n${"result" in outcome ? JSON.stringify(outcome.report) : outcome.refusal}`;
       counts["result" in outcome ? "right" : "refused"] += 1;
@@ -124,7 +130,7 @@ for (const name of new Set(programs.map(({ name }) => (name === "stv" ? "stv@1.1
         const advice = outcome.advice.find(([flag, value]) => saved.isTrue(flag, value));
         assert.ok(advice !== undefined && flags.length < 2 * MAX_ANSWERS, `No advice is right. ${why()}`);
         flags.push(...advice);
-        outcome = await preview(name, saved.bytes, settings, flags);
+        outcome = await confirmRoles();
       }
       assert.deepEqual(comparable(name, outcome), comparable(name, clean), `The result is wrong. ${why()}`);
       const { rows, leftOut, headerLine } = outcome.report ?? assert.fail();

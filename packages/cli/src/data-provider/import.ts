@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError, oneLine, shellWord } from "@quorate/core/internal";
 import type { ImportInspection, ImportMapping, ImportProgress, StateSummary } from "@quorate/domain/internal";
 import { setJsonMembers } from "@quorate/service/internal";
-import { type Answers, describeGuessedLines, describeReport, withAnswer } from "@quorate/tables/internal";
+import { type Answers, describeReport, withAnswer } from "@quorate/tables/internal";
 import { type Command, Option } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
 import { action } from "../framework/action.ts";
@@ -183,12 +183,11 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   let chosen = applyRoleOptions({ ...written, lists }, options);
   let fitted: Partial<ImportMapping> | undefined;
   const mapping = (base = chosen): ImportMapping => ({ ...base, ...fitted, ...answers }) as ImportMapping;
-  const asking = (): typeof source => (source.format === "csv" ? { ...source, canAsk: isAsking } : source);
   // A database URL may contain a password.
   const name = source.format === "postgres" ? "query" : path;
   const reader = {
     file: name,
-    count: (draft: ImportMapping) => resolveAmbiguities(() => domain.countColumns(asking(), mapping(draft), signal)),
+    count: (draft: ImportMapping) => resolveAmbiguities(() => domain.countColumns(source, mapping(draft), signal)),
     async inspect(draft: ImportMapping) {
       if (source.format === "csv") {
         const bare = { ...source, decimal: undefined, dates: undefined };
@@ -196,7 +195,7 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
           domain.inspectRecords({ source: bare, mapping }, signal),
         );
       }
-      return await domain.inspectRecords({ source: asking(), mapping: mapping(draft), definition }, signal);
+      return await domain.inspectRecords({ source, mapping: mapping(draft), definition }, signal);
     },
   };
 
@@ -248,7 +247,6 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     if (preview.read !== undefined) {
       output.step(`${name}: ${describeReport(preview.read)}`);
       output.addToResult("tables", { file: name, ...preview.read });
-      for (const warning of describeGuessedLines(name, preview.read)) warn(warning);
     }
     return preview;
   };

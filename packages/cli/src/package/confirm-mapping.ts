@@ -8,7 +8,7 @@ import { completeFilters, completeTotal } from "./complete-mapping.ts";
 import { type LoadedPackage, type LoadHooks, loadPackage, type ProgramOptions } from "./load-package.ts";
 import { createEditor } from "./mapping-editor.ts";
 import { isAboutBallots } from "./mapping-questions.ts";
-import { findDefaultMapping, findOtherReading, getMappingPath, saveLineAnswers } from "./saved-readings.ts";
+import { findDefaultMapping, findOtherReading, getMappingPath } from "./saved-readings.ts";
 
 /**
  * Loads a package, and reports its tables. In a terminal, a table's mapping is confirmed once, and saved for tables
@@ -51,15 +51,7 @@ export async function loadAndConfirm(
     return await completeTotal(context, review, await completeFilters(context, review, accepted, saved !== undefined));
   };
 
-  const askUser = createAsk(context, options);
-  const askedAboutLines = new Set<string>();
-  const ask: typeof askUser =
-    askUser &&
-    ((file, doubt) => {
-      if (doubt.option === "lines") askedAboutLines.add(file);
-      return askUser(file, doubt);
-    });
-
+  const ask = createAsk(context, options);
   if (context.passphraseFile !== undefined) addSecretFile(context.passphraseFile);
   const preview = options.preview !== false;
   const pkg = await loadPackage(program, options, home, mayRehearse, {
@@ -72,8 +64,6 @@ export async function loadAndConfirm(
 
   for (const table of pkg.tables ?? []) {
     const { file, mapping } = table;
-    if (askedAboutLines.has(file)) saveLineAnswers(home, table);
-
     const isSettled = unsaved.has(file) || options.isAnnounced === true;
     const other = isSettled ? undefined : findOtherReading(home, program, table, options);
     if (other !== undefined && isPaying) throw new FatalError("USAGE_PROGRAM", `Nothing was locked or paid. ${other}`);

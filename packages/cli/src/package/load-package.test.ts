@@ -63,7 +63,7 @@ test("converts a ready program's table to UTF-8 CSV, unless it already is", asyn
     "latin1",
   );
   writeFileSync("Tombola Frühling.csv", german);
-  writeFileSync("plain.csv", "name;x\r\nAda;1,5\r\n");
+  writeFileSync("plain.csv", "name;x\r\nAda;a,b\r\n");
   const readTable = async (file: string, encoding?: string): Promise<string> =>
     new TextDecoder().decode(
       [...(await loadPackage("draw", { ...limits, data: [file], set, encoding }, folder)).files.values()][1],
@@ -74,7 +74,7 @@ test("converts a ready program's table to UTF-8 CSV, unless it already is", asyn
     // The unused address column is dropped.
     "name\nJörg Schäfer\nKäthe Bäcker\n",
   );
-  assert.equal(await readTable("plain.csv"), "name;x\r\nAda;1,5\r\n");
+  assert.equal(await readTable("plain.csv"), "name;x\r\nAda;a,b\r\n");
   writeFileSync("picture.xlsx", Uint8Array.of(0x50, 0x4b, 3, 4, 0xff, 0));
   const { message } = await assertCode(
     () => loadPackage("draw", { ...limits, data: ["picture.xlsx"], set }, folder),
@@ -84,8 +84,8 @@ test("converts a ready program's table to UTF-8 CSV, unless it already is", asyn
 });
 
 test("finds a ready program's columns under other names, and asks if several could match", async () => {
-  writeFileSync("klasse.csv", "Schüler;Punkte\nMia;5\n");
-  writeFileSync("klassen.csv", "Klasse;Schüler\n5a;Mia\n");
+  writeFileSync("klasse.csv", "Schüler\nMia\n");
+  writeFileSync("klassen.csv", "Klasse;Schüler\nBlau;Mia\n");
   const draw = async (file: string, column?: readonly string[]): Promise<readonly unknown[]> => {
     const { files, tables } = await loadPackage("draw", { ...limits, data: [file], set, column, header: "1" }, folder);
     return [new TextDecoder().decode([...files.values()][1]), tables?.[0]?.used];

@@ -1,21 +1,17 @@
-// What this user confirmed about tables in a terminal: mappings by their headings, and totals by their file and line.
+// The mappings that this user confirmed in a terminal, by their headings.
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { shellWord } from "@quorate/core/internal";
 import { normalizeName } from "@quorate/programs/internal";
 import { parseTableMapping } from "@quorate/sdk/internal";
 import type { FileReport } from "@quorate/sdk/internal/node";
-import { LEFT_OUT_REASONS, type TableMapping } from "@quorate/tables/internal";
-import * as z from "zod";
+import type { TableMapping } from "@quorate/tables/internal";
 import { readJsonFile } from "../input/json-file.ts";
-import { safeWriteFile } from "../state/atomic-write.ts";
 import type { ProgramOptions } from "./load-package.ts";
 
 type SavedMapping = { readonly path: string; readonly mapping: TableMapping };
-
-const linesSchema = z.object({ version: z.literal(1), keep: z.array(z.int()), skip: z.array(z.int()) });
 
 /** @param key Sorted headings for the mapping that is reused, or else the mapping itself. */
 export function getMappingPath(home: string, program: string, key: unknown): string {
@@ -36,12 +32,6 @@ export function findDefaultMapping(
   return listMappings(home, program, headings).find(isDefault);
 }
 
-/** Remembers which of a file's lines the user said are data, and which aren't. */
-export function saveLineAnswers(home: string, { file, keptLines, leftOut }: FileReport): void {
-  const skip = leftOut.flatMap(({ line, why }) => (why === LEFT_OUT_REASONS.filtered ? [] : line));
-  safeWriteFile(getLinesPath(home, file), `${JSON.stringify({ version: 1, keep: keptLines, skip })}\n`);
-}
-
 /** Says how to apply a confirmed reading that differs from this one. Undefined if there is none, or options replace it. */
 export function findOtherReading(
   home: string,
@@ -49,16 +39,13 @@ export function findOtherReading(
   table: FileReport,
   options: ProgramOptions,
 ): string | undefined {
-  const lines = listOtherLineAnswers(home, table);
   const path = findOtherMapping(home, program, table, options);
-  const flags = [...(path === undefined ? [] : [`--mapping ${shellWord(path)}`]), ...lines];
-  if (flags.length === 0) return undefined;
+  if (path === undefined) return undefined;
 
-  const isReplacing = path !== undefined && (options.where ?? options.column) !== undefined;
-  const action = isReplacing ? "leave out --where and --column, and add" : "add";
+  const action = (options.where ?? options.column) === undefined ? "add" : "leave out --where and --column, and add";
   return (
-    `You confirmed another reading of ${table.file}, and it isn't applied here. To apply it, ${action}: ${flags.join(" ")}\n` +
-    `To forget it, delete ${path ?? getLinesPath(home, table.file)}`
+    `You confirmed another reading of ${table.file}, and it isn't applied here. To apply it, ${action}: --mapping ${shellWord(path)}\n` +
+    `To forget it, delete ${path}`
   );
 }
 
@@ -84,20 +71,6 @@ function findOtherMapping(
   );
   const [latest] = listMappings(home, program, headings);
   return [latest, findDefaultMapping(home, program, headings)].find((saved) => saved && isOther(saved))?.path;
-}
-
-function listOtherLineAnswers(home: string, { file, guessedLines = [], leftOut }: FileReport): readonly string[] {
-  const path = getLinesPath(home, file);
-  if (guessedLines.length === 0 || !existsSync(path)) return [];
-
-  const saved = readJsonFile(path, "answers", (json) => linesSchema.parse(json));
-  const dropped = new Set(leftOut.map(({ line }) => line));
-  return (["keep", "skip"] as const).flatMap((answer) => {
-    const lines = guessedLines.filter(
-      (line) => saved[answer].includes(line) && dropped.has(line) === (answer === "keep"),
-    );
-    return lines.length === 0 ? [] : `--${answer}-lines ${lines.join()}`;
-  });
 }
 
 /** Lists a program's mappings for these headings, the latest first. */
@@ -140,10 +113,6 @@ function readRoles(path: string): TableMapping {
 /** Drops letter case, and the roles that no column has. */
 function fold(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value ?? {}).toLowerCase(), (_, item: unknown) => (item === "" ? undefined : item));
-}
-
-function getLinesPath(home: string, file: string): string {
-  return join(home, "mappings", "lines", `${hashKey(resolve(file))}.json`);
 }
 
 function getName(program: string): string {

@@ -7,11 +7,11 @@ import { loadProgram } from "./load-program.ts";
 
 const settings = { candidates: "Ada; Bela; Chidy", seats: "1" };
 
-function load(text: string, mapping?: Partial<TableMapping>, more: Record<string, string> = {}) {
+function load(text: string, mapping?: Partial<TableMapping>) {
   const table = mapping && { mapping: { version: 1, columns: {}, ignore: [], ...mapping } as const };
   return loadProgram({
     program: "stv",
-    settings: { ...settings, ...more },
+    settings,
     files: { "t.csv": text },
     ...(table && { table }),
   });
@@ -19,29 +19,23 @@ function load(text: string, mapping?: Partial<TableMapping>, more: Record<string
 
 const warn = async (...given: Parameters<typeof load>): Promise<string> => (await load(...given)).notes?.join() ?? "";
 
-const MISSPELLED = "1,2\nChidi,Ada\nchidi,CHIDI\nBela,Chidi\nMickey,Ada\n";
+test("other text is quoted for the organizer, and the job gets none of it, even once it's confirmed", async () => {
+  const text = "1,2\nMickey,Ada\nmickey,Bela\nChidy,\n";
+  const { notes = [], ...pkg } = await load(text, { columns: { 1: "1", 2: "2" }, confirmed: ["Mickey"] });
 
-test("a candidate on no ballot is named with the commonest other text, which the job doesn't get", async () => {
-  const { notes = [], manifest, files } = await load(MISSPELLED);
-
-  assert.match(notes.join(), /no ballot names "Chidy", but 3 name "Chidi"/);
+  assert.match(notes.join(), /2 ballots, starting in line 2, have other text .*: "Mickey" \(2\)/);
   assert.doesNotMatch(
-    inspect([manifest, [...files.values()].map(fromUtf8)], { depth: null, maxStringLength: null }),
-    /Chidi/i,
+    inspect([pkg.manifest, [...pkg.files.values()].map(fromUtf8)], { depth: null, maxStringLength: null }),
+    /Mickey/i,
   );
 });
 
-test("so is one in a column of lists, with text that is short and safe in a terminal", async () => {
-  const text = `\u202e${"x".repeat(200)}`;
-  const warning = await warn(`Q\nAda;${text}\n${text};Bela\n`, { ranking: { layout: "list", columns: ["Q"] } });
+test("a count without a valid ballot says why", async () => {
+  const mapping = { columns: { 1: "1" }, ignore: ["Why"], confirmed: ["X"] };
 
-  assert.match(warning, /but 2 name "\\u\{202e\}x{59}…"/);
-});
-
-test("a write-in, an unpopular candidate and a withdrawn one aren't taken for a misspelling", async () => {
-  assert.doesNotMatch(await warn(`${MISSPELLED}Chidy,\n`), /no ballot names/);
-  assert.doesNotMatch(await warn(`1,2\n${"Ada,Bela\n".repeat(20)}Mickey,\n`), /no ballot names/);
-  assert.doesNotMatch(await warn(MISSPELLED, undefined, { withdrawn: "chidy" }), /no ballot names/);
+  assert.match(await warn("1,Why\n", mapping), /no ballot counts for a candidate. The file has none/);
+  assert.match(await warn("1,Why\nX,\nX,\n", mapping), /no ballot counts .* have other text.*"X" \(2\)/);
+  assert.match(await warn("1,Why\n,a\novervote,b\n", mapping), /no ballot counts .* is empty .* the same rank/);
 });
 
 test("second votes are said to count if a table has other columns, and none identifies the voter", async () => {

@@ -49,7 +49,7 @@ const STORED = {
   },
   "a masked name after an amount": {
     text: "Paid,name,tickets\n5 EUR,Ada,2\n5 EUR,***,1\n5 EUR,Cy,3\n",
-    table: {},
+    table: { mapping: { ...MAPPING, ignore: ["Paid"] } },
     locked: "name,tickets\nAda,2\nCy,3\n",
   },
   "quotes after a no-break space, which the program takes for part of the name": {

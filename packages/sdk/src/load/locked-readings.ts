@@ -45,6 +45,10 @@ export function listLockedReadings(reading: Reading, typed: PrepareOptions): rea
   return [
     ...(mayDiffer ? [plain] : []),
     ...(input.isMisread ? [{ ...plain, isUncopied: true } as const] : []),
+    // A script's lock may have been made on a guess about the lines that are answered now.
+    ...((options.keepLines ?? options.skipLines)
+      ? [{ ...plain, answers: { ...answers, keepLines: undefined, skipLines: undefined } }]
+      : []),
     ...(hasAsterisks ? listStarredReadings(plain, typed) : []),
   ];
 }

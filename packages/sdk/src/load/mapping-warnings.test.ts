@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8 } from "@quorate/core/internal";
+import { fromUtf8, readDataNote } from "@quorate/core/internal";
 import type { TableMapping } from "@quorate/tables/internal";
 import { loadProgram } from "./load-program.ts";
 import type { TableOptions } from "./types.ts";
@@ -22,12 +22,10 @@ const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = 
     DUES,
     /is private .* be amber.*"public": true/,
   ],
-  "a guess of public": [map({ where: { Status: paid } }), DUES, /sends "Paid", .* hashes of "Void".*"public": true/],
-  "a guess of private": [map({ where: { Member: { keep: ["Yes"] } } }), DUES, /be amber.* will fail.*"public": true/],
-  "the option where": [{ where: { Status: "Paid" } }, DUES, /sends "Paid", .* hashes of "Void".*use a mapping/],
+  "the option where": [{ where: { Status: "Paid", Member: "Yes" } }, DUES, /"Status" is private .* be amber/],
   "rules with a public filter": [map({ where: { Status: { ...paid, public: true } } }), undefined, /^$/],
   "rules with a private one": [map({ where: { Status: { ...paid, public: false } } }), undefined, /doesn't cover it/],
-  "rules that don't say": [{ where: { Status: "Paid" } }, undefined, /can fail.*"public": true.*"skip"/],
+  "rules with where": [{ where: { Status: "Paid" } }, undefined, /doesn't cover it.*"public": true/],
   "a stated total": [map({ endsWithTotal: true }), `${DUES}Total,113,,\n`, /^$/],
   "one that may be a row": [map({ endsWithTotal: true }), `${DUES}C,113,Paid,Yes\n`, /line 5 .* isn't a row/],
   "a total": [map({}), `${DUES}Total,113,,\n`, /line 5 .* be amber.*"endsWithTotal": true/],
@@ -55,7 +53,16 @@ test("a private filter's column stays home, even if the program would get the wh
   assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), "name\nAda\nBen\n");
 });
 
-test("a filter that is only guessed to be private isn't said to hide what that file has", async () => {
-  const { notes = [] } = await drawWith({ Member: { keep: ["yes"] } });
-  assert.match(notes.join(), /taken for private, but the job has the whole file/);
+test("a mapping whose filter doesn't say whether it's public stops with the line to add, even without data", async () => {
+  for (const files of [{ "t.csv": DUES }, {}]) {
+    const loading = loadProgram({ program: "totals", table: map({ where: { Status: paid } }), files });
+    await assert.rejects(loading, { code: "USAGE_PROGRAM", message: /"Status" doesn't say.*add "public": true/ });
+  }
+});
+
+test("a filter from where sends none of its values", async () => {
+  const files = { "t.csv": "group,amount,Tag\nA,1,jsmith\nA,2,jsmith\nB,3,other\n" };
+  const pkg = await loadProgram({ program: "totals", table: { where: { Tag: "jsmith" } }, files });
+
+  assert.doesNotMatch(readDataNote(pkg) ?? assert.fail(), /jsmith|skipHashes/);
 });

@@ -1,14 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, ownFiles, utf8 } from "@quorate/core/internal";
-import {
-  type Answers,
-  describeGuessedLines,
-  openText,
-  readCells,
-  selectColumns,
-  TableProblem,
-  writeTable,
-} from "@quorate/tables/internal";
+import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables/internal";
 import { resolveAmbiguities } from "./table-ambiguities.ts";
 import type { FileReport, LoadContext, LoadedProgram } from "./types.ts";
 
@@ -40,10 +32,9 @@ export async function withConvertedCopies(
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
 
-      const expected = { columns: [], canAsk: ask !== undefined };
       const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
       const { columns, rows, report } = await resolveAmbiguities(settling, async (answers) => {
-        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name, expected }), {
+        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), {
           ...answers,
           name,
         });
@@ -55,7 +46,6 @@ export async function withConvertedCopies(
       files.set(copy, utf8(writeTable([columns, ...rows])));
       if (manifest.stdin === name) manifest = { ...manifest, stdin: copy };
       notes.push(`The program gets the sheet "${reading.sheet}" of ${name} as ${copy}.`);
-      notes.push(...describeGuessedLines(name, report, spelling.answer));
       if (report.headerLine === 0) notes.push(`${copy} begins with the added heading ${columns.join(",")}.`);
       for (const option of unused) if (option !== "encoding" && option !== "delimiter") unused.delete(option);
     } else if (reading.encoding !== undefined && TEXT.test(name)) {

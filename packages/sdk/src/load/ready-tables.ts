@@ -118,7 +118,7 @@ export async function withPreparedTables(
     const [question] = locked === undefined ? input.questions : [];
     if (question !== undefined && advice !== undefined)
       throw new FatalError("USAGE_PROGRAM", `${file}: ${describeQuestion(question)} ${advice}`);
-    if (question !== undefined) requireAnswered(file, result, adviseMapping(typed, spelling));
+    if (question !== undefined) requireAnswered(file, result, adviseMapping(typed, input, spelling));
 
     const { isCopy, report } = input;
     const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
@@ -130,7 +130,7 @@ export async function withPreparedTables(
     tables.push({ file, isCopy, ...report, mapping: { ...input.mapping, ...getFormatOptions(options) } });
 
     added = { ...added, ...input.settings };
-    notes.push(...listTableWarnings(file, result, spelling));
+    notes.push(...listTableWarnings(file, result));
     notes.push(...listBallotWarnings(file, preparedFile));
     if (hasNote && !isExtra) notes.push(...listMappingWarnings(file, preparedFile));
   }
@@ -182,7 +182,7 @@ async function readForProgram(
   const applies = saved === undefined || takesCandidates(program) || (await isSavedAs(bytes, saved));
   const expected = {
     ...expectTable(program, settings),
-    canAsk: asking.ask !== undefined,
+    guessesTotals: locked !== undefined && asking.ask === undefined,
     hasStarredTotals: locked?.hasStarredTotals,
   };
 

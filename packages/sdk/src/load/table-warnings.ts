@@ -1,5 +1,5 @@
 // What a script is told about a ready program's table, where nobody can be asked.
-import { describeGuessedLines, type PrepareOptions } from "@quorate/tables/internal";
+import type { PrepareOptions } from "@quorate/tables/internal";
 import type { PreparedFile } from "../programs/tables/write-record.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";
@@ -10,10 +10,9 @@ const ANSWERS = { decimal: "decimal mark", dates: "order of dates" } as const;
 export function listTableWarnings(
   file: string,
   { input, options }: Pick<PreparedFile, "input" | "options">,
-  spelling: OptionSpelling,
 ): readonly string[] {
   const { report, isCopy, stale = [], filtered = [] } = input;
-  const warnings = [...describeGuessedLines(file, report, spelling.answer)];
+  const warnings: string[] = [];
 
   // Some exports only fill in the first line of each order.
   const empty = filtered.find(({ value }) => value === "");
@@ -35,11 +34,22 @@ export function listTableWarnings(
   return warnings;
 }
 
-/** Says how a script passes a mapping. */
-export function adviseMapping({ columns = {}, where = {} }: PrepareOptions, spelling: OptionSpelling): string {
+/** Says how a script passes a mapping, or else the roles that are all that's open. */
+export function adviseMapping(
+  { columns = {}, where = {} }: PrepareOptions,
+  { questions, mapping }: PreparedFile["input"],
+  spelling: OptionSpelling,
+): string {
   const given = Object.entries({ columns, where }).filter(([, values]) => Object.keys(values).length > 0);
-  const instead = given.map(([name]) => spelling.option(name)).join(" and ");
-  const action =
-    spelling === SOURCE_SPELLING ? "pass it as table.mapping" : `save it as a file for ${spelling.option("mapping")}`;
-  return instead === "" ? action : `${action}, in place of ${instead}`;
+  const instead =
+    given.length === 0 ? "" : `, in place of ${given.map(([name]) => spelling.option(name)).join(" and ")}`;
+  if (spelling === SOURCE_SPELLING) return `pass it as table.mapping${instead}`;
+
+  const roles = questions.flatMap((one) =>
+    one.kind === "guess" && mapping.columns[one.as] === one.column
+      ? spelling.answer({ option: "column", column: one.as, question: "", readings: [] }, one.column)
+      : [],
+  );
+  const shortcut = roles.length === questions.length ? `. Or just add ${roles.join(" ")}` : "";
+  return `save it as a file for ${spelling.option("mapping")}${instead}${shortcut}`;
 }

@@ -240,6 +240,36 @@ test("finds the heading below a title, and in Qualtrics' three lines", async () 
     assert.deepEqual([lines, ballots?.hasBallotInTitle], [["1,2", "Bo,Ada"], false]);
 });
 
+test("joins SurveyMonkey's two lines of headings", async () => {
+  const { lines, mapping } = await prepare("Respondent,Rank them,,,Why\n,Ada,Bo,Weiß,Response\nr1,2,1,3,no reason\n");
+  assert.deepEqual([lines[1], mapping.ignore], ["Bo,Ada,Weiß", ["Respondent", "Why - Response"]]);
+});
+
+test("finds a grid's candidates after a question that has dashes or brackets", async () => {
+  for (const heading of ["Board - 2027 - Ada,Board - 2027 - Bo", "Board [2027] [Ada],Board [2027] [Bo]"])
+    assert.equal((await prepare(`${heading}\n2,1\n`)).lines[1], "Bo,Ada");
+});
+
+test("proposes any usual separator for a ranking in one cell", async () => {
+  for (const separator of [";", ", ", " > ", "|", "\n", "/"]) {
+    const cells = [
+      ["Bo", "Ada"],
+      ["Weiß", "Bo"],
+    ].map((names) => `"${names.join(separator)}"`);
+    assert.deepEqual((await prepare(`Order\n${cells.join("\n")}\n`)).lines, ["1,2", "Bo,Ada", "Weiß,Bo"]);
+  }
+});
+
+test("applies spellings to cells and headings, and lists those that nothing needed", async () => {
+  const spellings = { Ada: ["A. L.", "Chair"], overvote: ["over"], undervote: ["0"] };
+  const byRank = await prepare("1,2\na.l.,over\n", { columns: { 1: "1", 2: "2" }, spellings });
+  assert.deepEqual([byRank.lines[1], byRank.ballots?.idleRules], ["Ada,overvote", ["Chair", "0"]]);
+
+  const ranking = { layout: "ranks", columns: ["Chair", "Bo"] } as const;
+  const grid = await prepare("Chair,Bo\nX,0\nx,X\n", { ranking, spellings: { ...spellings, 1: ["X"] } });
+  assert.deepEqual(grid.lines, ["1", "Ada", "overvote"]);
+});
+
 test("voters can't make their ballots pass for Qualtrics' heading", async () => {
   const text = 'Q1,Q2\nQ2,Q1\n{"ImportId":1},{"ImportId":1}\nAda,Bo\n';
   assert.equal((await prepare(text, { columns: { 1: "Q1", 2: "Q2" } })).lines.at(-1), "Ada,Bo");
@@ -253,6 +283,9 @@ test("refuses the organizer's mistakes", async () => {
     [/also choose the column that identifies/, "At,1\n1,Ada\n", { columns: { 1: "1" }, time: "At" }],
     [/"Why" is new/, "Why,1\n,Ada\n", { columns: { 1: "1" } }],
     [/two filters on "M"/, "M,1\ny,Ada\n", { columns: { 1: "1" }, where: { M: { keep: ["y"] }, m: { keep: [] } } }],
+    [/spellings for "Dev", who isn't/, "1\nAda\n", { columns: { 1: "1" }, spellings: { Dev: ["D"] } }],
+    [/"bo" has a meaning already/, "1\nAda\n", { columns: { 1: "1" }, spellings: { Ada: ["bo"] } }],
+    [/"x" has a meaning already/, "1\nAda\n", { columns: { 1: "1" }, spellings: { Ada: ["X"], Bo: ["x"] } }],
     [/line 3 needs a weight/, "1,ballots\nAda,2\nBo,\n"],
     [/line 2 needs a weight/, "1,ballots\nAda,-2\n"],
     [/line 3 has 3 cells/, "1,2\nAda,Bo\nAda,Bo,Weiß\n"],

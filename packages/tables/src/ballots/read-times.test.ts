@@ -20,3 +20,8 @@ for (const [what, cells, expected] of [
 ] as const) {
   test(what, () => assert.deepEqual(findLatest(cells, undefined), expected));
 }
+
+test("reads a half of the day that has a space, as Spanish writes it", () => {
+  const times = ["2026/11/13 3:04:05 p. m. GMT+1", "2026/11/13 11:04:05 a.\u00a0m. GMT+1"];
+  assert.deepEqual(findLatest(times, undefined), [true, false]);
+});

@@ -25,12 +25,14 @@ export function reviewChoices(
     if (first !== undefined) firsts.set(first, (firsts.get(first) as number) + 1);
   }
 
-  const hasNoRanks = !candidates.some((name) => ranked.has(name));
+  const hasMarks =
+    !candidates.some((name) => ranked.has(name)) &&
+    2 * ballots.filter(({ otherTexts }) => otherTexts.length > 1).length < ballots.length;
   const findSimilarRank = (text: string): string | undefined => {
     // A candidate with several ranks keeps the best. Where nobody has a rank, a mark such as X is the only choice.
     const ranks = text.split(/\s*[,;/|&+]\s*/).flatMap((part) => parseRankCell(part) ?? []);
     if (ranks.length > 1) return String(ranking?.layout === "reversed" ? Math.max(...ranks) : Math.min(...ranks));
-    return hasNoRanks && ballots.every(({ otherTexts }) => otherTexts.length < 2) ? "1" : undefined;
+    return hasMarks ? "1" : undefined;
   };
   const otherTexts = countOtherTexts(ballots, listed ? findSimilarRank : createSimilarityFinder(candidates));
 

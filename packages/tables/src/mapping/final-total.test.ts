@@ -9,7 +9,7 @@ const program = findProgram("totals") ?? assert.fail();
 /** The rows that count, or what stops the table. */
 async function read(last: string, endsWithTotal: boolean | undefined, keepLines?: number[]): Promise<string> {
   const bytes = Buffer.from(`Shop,Net,Rate\nNorth,5,3\nSouth,5,4\n${last}\n\n`);
-  const cells = await readCells(bytes, { keepLines, expected: { ...expectTable(program), canAsk: true } });
+  const cells = await readCells(bytes, { keepLines, expected: expectTable(program) });
   const mapping = { version: 1, columns: { group: "Shop", amount: "Net" }, ignore: ["Rate"], endsWithTotal } as const;
 
   try {

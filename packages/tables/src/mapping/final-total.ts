@@ -64,9 +64,7 @@ export function withoutStatedTotal(cells: Cells, mapping: TableMapping | undefin
   if (!total?.isSum) return cells;
 
   const { source, rows } = cells;
-  const { guessedLines = [], ...tally } = source.tally;
   const isOther = ({ line }: { readonly line?: number }): boolean => line !== total.line;
-  const guessed = guessedLines.filter((line) => line !== total.line);
 
   return {
     ...cells,
@@ -75,7 +73,6 @@ export function withoutStatedTotal(cells: Cells, mapping: TableMapping | undefin
       ...source,
       leftOut: [...source.leftOut.filter(isOther), { line: total.line, why: LEFT_OUT_REASONS.total }],
       rowDoubts: source.rowDoubts.filter(isOther),
-      tally: guessed.length === 0 ? tally : { ...tally, guessedLines: guessed },
     },
   };
 }

@@ -136,12 +136,13 @@ export function listGuesses(
 
   const isForced = ([own, column]: readonly [string, string]): boolean => {
     const wanted = needed.find(({ name }) => name === own);
-    if (wanted === undefined || wanted.isOptional) return false;
+    if (wanted === undefined || wanted.isOptional || (own === "1" && columns["2"])) return false;
 
-    const isNumeric = wantedShape(wanted) === "number";
-    const fitting = free
-      .filter((one) => (one.shape === "number" || hasQuantities(one)) === isNumeric)
-      .filter(({ shape }) => shape !== "date" || own !== "name");
+    const fitting = free.filter((one) => {
+      const isNumeric = one.shape === "number" || hasQuantities(one);
+      const mayName = !isNumeric && (one.shape !== "date" || own !== "name");
+      return { number: isNumeric, address: one.shape === "address", name: mayName }[wantedShape(wanted)];
+    });
     return free.length === 1 || (fitting.length === 1 && fitting[0]?.name === column);
   };
 

@@ -11,7 +11,6 @@ import {
 import type { BatchOutput, BatchProblem } from "@quorate/sdk/internal/jobs";
 import { addSecretFile, getIdentities } from "@quorate/sdk/internal/node";
 import { type Tasks, taskTable } from "@quorate/sdk/internal/tasks";
-import { describeGuessedLines } from "@quorate/tables/internal";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
@@ -132,7 +131,6 @@ async function loadWork(
     return read("1");
   });
   reportTables(output, tables);
-  for (const table of tables ?? []) for (const text of describeGuessedLines(table.file, table)) output.warn(text);
 
   const { arg: _, ...rest } = options;
   // If the tasks come from a table, the table options apply to that one.

@@ -125,7 +125,7 @@ async function readRows(
   const { table, report } = await resolveAmbiguities(
     { file: path, answers: parseTableOptions(options), ask, spelling: FLAG_SPELLING, refuse },
     async (answers) => {
-      const known = { ...answers, name: path, expected: { columns: named, canAsk: ask !== undefined } };
+      const known = { ...answers, name: path, expected: { columns: named } };
       const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
       return { ...read, doubts: read.table.doubts };
     },

@@ -7,8 +7,6 @@ export type ImportSource =
   | ({
       readonly format: "csv";
       readonly path: string;
-      /** A row that could be data or a total is a doubt. Default: it gets the likelier reading, and is reported. */
-      readonly canAsk?: boolean | undefined;
     } & Omit<ReadOptions, "name" | "expected">)
   /** A JSON array of objects, possibly nested, or JSON Lines. */
   | {

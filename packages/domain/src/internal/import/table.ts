@@ -58,8 +58,8 @@ export function withFormatHints(source: ImportSource, mapping: ImportMapping): I
 
 /** Opens a table file. */
 export async function openFile(source: TableSource): Promise<OpenTable> {
-  const { habits = {}, canAsk, ...specified } = source;
-  const options = { ...specified, expected: { columns: habits.columns ?? [], canAsk } };
+  const { habits = {}, ...specified } = source;
+  const options = { ...specified, expected: { columns: habits.columns ?? [] } };
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
   const table = await inspectTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];

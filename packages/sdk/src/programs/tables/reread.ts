@@ -305,5 +305,6 @@ async function readTable(
   hasStarredTotals?: boolean,
 ): Promise<Cells> {
   requireTableSize(bytes, program);
-  return await readCells(bytes, { ...options, expected: { ...expectTable(program, settings), hasStarredTotals } });
+  const expected = { ...expectTable(program, settings), hasStarredTotals, guessesTotals: true };
+  return await readCells(bytes, { ...options, expected });
 }

@@ -40,7 +40,10 @@ export function findBallotLayout({ head, known, blt }: Source, options: ReadOpti
     return { ...findLayout(head, { header: next?.line }), names: joinHeadings(layout.names, parts) };
 
   const wider = rows.slice(0, MAX_TITLE_LINES).find((row) => getColumnNames(row.cells).length > layout.names.length);
-  return wider === undefined ? layout : { ...layout, doubt: askForHeading([wider]) };
+  if (wider === undefined || wider === rows.at(-1)) return layout;
+
+  const question = `Line ${wider.line} has more cells than line ${layout.headerLine}. Correct that, unless it names the columns.`;
+  return { ...layout, doubt: { ...askForHeading([wider]), question } };
 }
 
 function joinHeadings(questions: readonly string[], parts: readonly string[]): readonly string[] {

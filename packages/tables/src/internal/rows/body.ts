@@ -165,10 +165,10 @@ export function createBody(
       doubtSummaries(guessed);
 
       // The rows below a total are doubted because of it, so it's asked about first.
-      const asked = expected?.canAsk ? guessed : [];
+      const asked = expected?.guessesTotals ? [] : guessed;
       const totals = asked.map(({ line, cells }): DoubtfulLine => ({ line, kind: "total", text: showRow(cells) }));
       const doubts = [...toLineDoubts(totals), ...toLineDoubts(doubtful)];
-      const guessedLines = expected?.canAsk ? [] : guessed.map(({ line }) => line);
+      const guessedLines = expected?.guessesTotals ? guessed.map(({ line }) => line) : [];
 
       return {
         rows: kept,

@@ -44,9 +44,6 @@ import {
 import type { DraftFile, DraftFiles, DraftLink, RequestDraft } from "../draft.ts";
 import { listOpenQuestions } from "./open-questions.ts";
 
-/** A row that could be data or a total becomes a question. */
-const ASKING = { columns: [], canAsk: true } as const;
-
 /** A table as it was understood, with its report once nothing is in doubt. */
 export type Sheet = InterpretedTable & { readonly report?: TableReport | undefined };
 
@@ -61,7 +58,7 @@ export type Reading = Omit<Answers, "columns">;
  */
 export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}, isSent = false): Promise<Sheet> {
   const known = { name, ...reading };
-  const cells = await readCells(bytes, { ...known, expected: ASKING });
+  const cells = await readCells(bytes, known);
   if (!isSent) return interpretCells(cells, known);
   const { table, report } = selectColumns(cells, known);
   return table.doubts.length === 0 ? { ...table, report } : table;
@@ -135,7 +132,7 @@ export async function openSheet(
     return { keyOf: () => "", prepare: () => ({ sent, sheet: undefined, problem: undefined }) };
   }
   const known = { ...reading, name: file.name };
-  const expected = { ...expectTable(program, { "total-line": totalLine }), canAsk: true };
+  const expected = expectTable(program, { "total-line": totalLine });
   const saved = takesCandidates(program) ? undefined : link?.mapping?.encoding;
   const hasOtherEncoding = saved !== undefined && saved === known.encoding && !(await isSavedAs(file.bytes, saved));
   const cells = await readCells(file.bytes, { ...known, ...(hasOtherEncoding && { encoding: undefined }), expected });
@@ -248,7 +245,7 @@ export type SideBySide =
 export async function sideBySide(files: readonly DraftFile[]): Promise<SideBySide> {
   const tables: Cells[] = [];
   for (const [place, { name, bytes, reading }] of files.entries()) {
-    const cells = await readCells(bytes, { ...reading, name, expected: ASKING });
+    const cells = await readCells(bytes, { ...reading, name });
     // Numbers and dates are copied as they're written.
     const { table } = selectColumns(cells, { name }, []);
     if (table.doubts.length > 0) return { place, sheet: table };

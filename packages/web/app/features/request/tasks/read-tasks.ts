@@ -20,11 +20,7 @@ export async function readTasks(
   const all = column === undefined ? typed : [...typed, `{${column}}`];
   const named = columnsInArguments(all);
   const known = { ...reading, name, expected: { columns: named } };
-  const { table, report } = selectColumns(
-    await readCells(bytes, { ...known, expected: { columns: [], canAsk: true } }),
-    known,
-    named.length === 0 ? undefined : named,
-  );
+  const { table, report } = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
   if (table.doubts.length > 0) return { sheet: table };
   return { tasks: rowsToTasks(tableToRows(name, table), all), sheet: { ...table, report } };
 }
