@@ -58,7 +58,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
   setRelays(user, [...market.network.relays, server.url]);
   setRelays(reader, [server.url]);
 
-  const ballots = write("ballots.csv", "1,2\nBo,Ada\nAda,Bo\nMickey,\nAda,\nCy,Bo\n");
+  const ballots = write("ballots.csv", "1,2\nBo,Ada\nAda,Bo\nundervote,\nAda,\nCy,Bo\n");
   const file = join(folder, "link.json");
 
   const link = await step(t, "a count is announced with an order for ties, and has no result yet", async () => {
@@ -103,6 +103,19 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
 
     const { outputText } = await ok(["job", "preview", link, "--data", ballots], reader);
     assert.equal(JSON.parse(String(outputText)).ballots, 5);
+  });
+
+  await step(t, "ballots that raise a question stop the run, and its mapping goes on with a warning", async () => {
+    const coded = write("coded.csv", "1,Comments\nAda,\nBo (7),\nBo (7),\n");
+    const run = ["job", "run", link, "--data", coded, ...TERMS];
+    const { message } = await fails(run, { code: "USAGE_PROGRAM", exit: 2 }, user);
+    assert.equal(await countJobs(), 0);
+
+    const answers = write("answers.json", message.slice(message.indexOf("\n{\n")));
+    const { code, stderr } = await quorate(["job", "preview", link, "--data", coded, "--mapping", answers], user);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /Readers will be warned that .* \("Bo \(7\)" counts as "Bo"\)\./);
+    assert.equal(stderr.match(/Readers will be warned/g)?.length, 1);
   });
 
   await step(t, "a run that is killed after paying is published later, even after job resume", async () => {
@@ -197,7 +210,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
 
   await step(t, "a preview and a run with --yes warn of an amber draw before its lock", async () => {
     const { link: draw } = (await ok(["job", "announce", "draw", "Fair", "--set", "winners=1"], user)) as Announced;
-    const data = ["--data", write("entries.csv", "Timestamp,Name\n2027-01-02,Ada\n2027-01-03,Bo\n")];
+    const data = ["--data", write("entries.csv", "Timestamp,Entrant\n2027-01-02,Ada\n2027-01-03,Bo\n")];
     const warning = /Readers will be warned that [\s\S]*only these headings: name\./;
     assert.match((await quorate(["job", "preview", draw, ...data], user)).stderr, warning);
 

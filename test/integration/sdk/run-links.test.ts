@@ -173,7 +173,9 @@ describe("a link through the SDK", () => {
 
     const plans: LinkPlan[] = [];
     const confirmPlan = (plan: LinkPlan): boolean => plans.push(plan) > 1;
-    await assert.rejects(quorate.runLink(withTable(url, EXPORT), { confirmPlan }), { code: "RUN_DECLINED" });
+    await assert.rejects(quorate.runLink(withTable(url, EXPORT), { confirmPlan }), { code: "USAGE_PROGRAM" });
+    const mapped = { ...withTable(url, EXPORT), table: { mapping: MAPPING } };
+    await assert.rejects(quorate.runLink(mapped, { confirmPlan }), { code: "RUN_DECLINED" });
     assert.match(plans[0]?.warnings.join() ?? "", /Readers will be warned that .* only these headings: name\./);
     assert.deepEqual([plans[0]?.next, await countSent(quorate)], ["lock", sent]);
 
