@@ -140,6 +140,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await drop(makeExport(10));
   await expect(columns.getByRole("listitem")).toContainText(CANDIDATES);
   await expect(organizer.button("Show 4 ignored columns")).toBeVisible();
+  await expectWithinTwoScreens(organizer.button("Ignore").first(), "the first question");
   await press("Check your columns");
   await look(page, "count-mapping");
   await filterBy("Response Type");
@@ -178,7 +179,6 @@ test("a count from a 26-column export ends green, and its certificate exposes no
 
   // One voter can be left out without being named.
   await press("Change columns and rows");
-  await expectWithinTwoScreens(organizer.button("Read it like this"), "the mapping's button");
   await press("Show 21 ignored columns");
   await filterBy("Email");
   await page.getByLabel("Find a value").fill("voter41");

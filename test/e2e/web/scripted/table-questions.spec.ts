@@ -19,6 +19,7 @@ test("a sum asks for its encoding, for the column to add up, and about a status"
   await expect(page.getByText("Which column has the amounts?")).toBeVisible();
   await assertAccessible(page, "open questions");
   await look(page, "questions-columns");
+  await column("Name").getByRole("button", { name: "Use as “group”" }).click();
   await column("Worked").getByRole("button", { name: "Use as “amount”" }).click();
   await column("Billed").getByRole("button", { name: "Ignore" }).click();
   await expect(button("Read it like this")).toBeDisabled();

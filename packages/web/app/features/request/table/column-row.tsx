@@ -60,7 +60,7 @@ export function ColumnRow({
   const isFilterFixed = Object.entries(announced?.where ?? {}).some(
     ([heading, filter]) => filter.public !== false && matchHeading(heading, review.headings) === name,
   );
-  const offered = question && getLikelyRole(question, view.roles);
+  const offered = question && getLikelyRole(question, view);
   const isElection = shown.candidates !== undefined;
 
   return (
@@ -113,10 +113,10 @@ export function ColumnRow({
   );
 }
 
-function getLikelyRole({ couldBe, role }: Unused, roles: readonly string[]): string | undefined {
-  return { weight: role, filter: undefined, voter: "unique", choice: roles.findLast((one) => /^\d+$/.test(one)) }[
-    couldBe
-  ];
+function getLikelyRole({ couldBe, role }: Unused, { roles, open }: ShownMapping["view"]): string | undefined {
+  const lastChoice = roles.findLast((one) => /^\d+$/.test(one));
+  const missingName = open.find(({ isOptional, holds }) => !isOptional && holds === "name")?.name;
+  return { weight: role, filter: missingName, voter: "unique", choice: lastChoice }[couldBe];
 }
 
 function describeUse({ couldBe }: Unused): string {
