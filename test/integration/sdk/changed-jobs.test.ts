@@ -186,7 +186,7 @@ async function loadPlainExample(program: Program): Promise<Package> {
   const { file, text, options: settings } = program.example;
   const cells = await readCells(utf8(text), { expected: expectTable(program, settings) });
   const { input } = prepareTable(cells, program, { settings, alwaysCopy: true });
-  const isPlain = input === undefined || (input.questions.length === 0 && input.ballots === undefined);
+  const isPlain = input === undefined || (input.mapping.ignore.length === 0 && input.ballots === undefined);
   return isPlain ? pkg : { ...pkg, files: new Map(pkg.files).set(file, input.bytes) };
 }
 
@@ -257,12 +257,12 @@ const NET = { version: 1, columns: { group: "group", amount: "Net" }, ignore: ["
 const PAID = {
   version: 1,
   columns: { group: "group", amount: "amount" },
-  where: { Status: { keep: ["Paid"], skip: ["Failed"] } },
+  where: { Status: { keep: ["Paid"], skip: ["Failed"], public: true } },
   ignore: [],
 } as const;
-const ETHER = { ...PAID, where: { token: { keep: ["ETH"], skip: ["USDC"] } } } as const;
+const ETHER = { ...PAID, where: { token: { keep: ["ETH"], skip: ["USDC"], public: true } } } as const;
 
-/** Published files, each with the options that were announced for it. A filter is only public if its values repeat. */
+/** Published files, each with the options that were announced for it. */
 const ORIGINALS: readonly (readonly [(a: number, b: number) => string, TableOptions])[] = [
   [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, { skipLines: [4] }],
   [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, { keepLines: [4] }],
@@ -278,6 +278,8 @@ const READINGS: readonly TableOptions[] = [
   { where: { token: "ETH" } },
   { where: { group: "North" } },
   { where: { Status: ["Paid", "Failed"] } },
+  { mapping: { ...PAID, where: { Status: { keep: ["Paid", "Failed"], public: true } } } },
+  { mapping: { version: 1, columns: { group: "group" }, ignore: ["amount"] } },
   { decimal: "," },
 ];
 
