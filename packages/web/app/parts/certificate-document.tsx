@@ -20,7 +20,15 @@ const FindName = lazy(() => import("./find-name.tsx"));
 const RewardCard = lazy(() => import("./reward-card.tsx"));
 
 /** The facts that readers see without unfolding anything. */
-const MAIN_FACTS: readonly string[] = ["tableRows", "tableLeftOut", "tableSecondVotes"];
+const MAIN_FACTS: readonly string[] = [
+  "tableRows",
+  "tableLeftOut",
+  "tableSecondVotes",
+  "tableSharedId",
+  "tableExempt",
+  "tableExemptRows",
+  "tableNewColumns",
+];
 
 /** On a phone, a longer answer or note would push the verdict off the screen. */
 const MAX_LEADING_CHARACTERS = 240;

@@ -31,7 +31,11 @@ test("a link's count goes on with another spelling and a new column, and readers
   await reader.open(link);
   await expect(reader.page.getByText('"Bela (7)" zählt als "Bela"').first()).toBeVisible();
   await expect(reader.page.getByText('"Shares" könnte ein Gewicht sein').first()).toBeVisible();
+  await expect(reader.page.getByText('Nicht angekündigte Spalten: "Shares"')).toBeVisible();
+
+  await reader.press("Die angekündigten Regeln");
+  await reader.press("Alle weiteren Regeln");
+  await expect(reader.page.getByText('"Email" zeigt, wer abgestimmt hat').last()).toBeVisible();
   await look(reader.page, "link-late-german");
-  await expect(reader.page.locator("main")).toContainText('"Email" zeigt, wer abgestimmt hat');
   await expect(reader.page.locator("main")).not.toContainText(/nobody|→ unique/);
 });

@@ -63,7 +63,7 @@ export const tableWording: TableWording = {
     tableNewColumns: "Columns that weren't announced",
     tableDates: "Dates",
     tableSharedId: "Shared ID",
-    tableExemptRows: "Rows with such an ID",
+    tableExemptRows: "Rows with an ID that isn't one voter's",
     tableTies: "In a tie",
     tableIgnored: "Columns left out",
     tableFilter: "Only rows with",
