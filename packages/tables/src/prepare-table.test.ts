@@ -21,7 +21,7 @@ function sentBy({ input, doubts }: PreparedTable): string {
   return Buffer.from(bytes).toString().replaceAll("\n", "|");
 }
 
-describe("unambiguous input needs no question", () => {
+describe("the proposal for a table that has no doubt", () => {
   const cases: Readonly<Record<string, readonly [program: string, file: string, sent: string]>> = {
     "a title above a list": ["draw", "May raffle||name|Ada|Bela|", "name|Ada|Bela|"],
     "a title right above the heading": ["draw", "Raffle of the chess club|Name|Ada|Bela|", "name|Ada|Bela|"],
@@ -91,7 +91,6 @@ describe("unambiguous input needs no question", () => {
       "name|Ada Lund|Ben Roth|Dev Obi|",
     ],
     "numbers beside an index": ["statistics", ",city,temp|0,Oslo,1.5|1,Rome,2|2,Bern,3|", "value|1.5|2|3|"],
-    "numbers after classes": ["statistics", "Name,Class,Score|Ada,4a,71|Ben,4b,88|", "value|71|88|"],
     "a grid with dashes": [
       "stv",
       "Ada,Bela,Dev|1st,2nd,-|2nd,3rd,1st|-,1st,-|",
@@ -221,12 +220,6 @@ describe("a doubt names the option that decides, and that option gives the right
       "group,amount|Ada,10|Summe Bau,7|Dev,1|",
     ],
     "a total in two lines": ["statistics", "value|4|5|Total|9|", ["--skip-lines 4", "--skip-lines 5"], "value|4|5|"],
-    "a last rank with another name": [
-      "stv",
-      "Choice 1,Choice 2,Third|Ada,Bela,Dev|",
-      ["--column 3=Third"],
-      "1,2,3|Ada,Bela,Dev|",
-    ],
     "a total below a list": ["draw", "name|Ada|Ben|Total: 2|", ["--skip-lines 4"], "name|Ada|Ben|"],
     "a section of a list": ["draw", "name|Ada|Late entries:|Ben|", ["--skip-lines 3"], "name|Ada|Ben|"],
     "a last person called Suma": ["draw", "name|Ada|Suma|", ["--keep-lines 3"], "name|Ada|Suma|"],
@@ -249,18 +242,6 @@ describe("a doubt names the option that decides, and that option gives the right
     "an average": ["totals", `${sums}Average,15|`, ["--skip-lines 4"], sums],
     "a tax below the total": ["totals", `${sums}Total,30|VAT,6|`, ["--skip-lines 5"], sums],
     "a sum below a column": ["statistics", "value|4|9|8|21|", ["--skip-lines 5"], "value|4|9|8|"],
-    "numbers with units that may be the amounts": [
-      "totals",
-      "group,Time|Ada,7:30|Bela,8:15|",
-      ["--column amount=Time"],
-      "group,amount|Ada,7:30|Bela,8:15|",
-    ],
-    "a beneficiary under another heading": [
-      "reward-root",
-      `account,amount,Pay to|${A},5,${B}|`,
-      ["--column 'beneficiary=Pay to'"],
-      `account,amount,beneficiary|${A},5,${B}|`,
-    ],
     "a dash among names": ["draw", "name|Ada|-|Ben|", ["--skip-lines 3"], "name|Ada|Ben|"],
     "a remark below ballots": ["stv", "1,2|Ada,Bela|Counted by the clerk,|", ["--skip-lines 3"], "1,2|Ada,Bela|"],
     "a point that groups thousands": [
@@ -289,18 +270,10 @@ describe("a doubt names the option that decides, and that option gives the right
       ["--column 'project=An'"],
       "project,donor,amount|Park,Ada,5|",
     ],
-    "numbers that may be the amounts": [
-      "totals",
-      "group,hours|Ada,5|",
-      ["--column 'amount=hours'"],
-      "group,amount|Ada,5|",
-    ],
-    "numbers that aren't": ["totals", "group,shoe|Ada,38|", ["--column 'amount='"], "group,shoe|Ada,38|"],
-    "numbers beside ballots": ["stv", "n,1,2|4,Ada,Bela|", ["--column 'ballots=n'"], "1,2,ballots|Ada,Bela,4|"],
     "a grid under three lines of headings": [
       "stv",
       'StartDate,Progress,Q1_1,Q1_2|Start Date,Progress,Rank - Ada,Rank - Bela|"{""ImportId"":""startDate""}","{""ImportId"":""progress""}","{""ImportId"":""QID1_1""}","{""ImportId"":""QID1_2""}"|2026-03-01 09:00:00,100,2,1|2026-03-01 09:10:00,100,1,2|',
-      ["--column 'ballots='"],
+      [],
       "1,2|Bela,Ada|Ada,Bela|",
     ],
     "rooms before hours": [
@@ -315,18 +288,6 @@ describe("a doubt names the option that decides, and that option gives the right
       ["--column value=Time"],
       "value|21:05|22:41|",
     ],
-    "amounts that count the rows": [
-      "statistics",
-      "Name,Place|Ada,1|Ben,2|Dev,3|Emi,4|Kim,5|",
-      ["--column value=Place"],
-      "value|1|2|3|4|5|",
-    ],
-    "payouts that may be IDs": [
-      "reward-root",
-      `address,tokenId|${A},3621|${B},99|`,
-      ["--column amount=tokenId"],
-      `account,amount|${A},3621|${B},99|`,
-    ],
     "ages beside salaries": ["statistics", "Age,Salary|31,52000|45,61000|", ["--column value=Age"], "value|31|45|"],
     "sales of last year": [
       "statistics",
@@ -340,12 +301,6 @@ describe("a doubt names the option that decides, and that option gives the right
       "Guest,Notes,nr|Ada,Late,5|Ben,Vegan,3|Dev,Early,9|Ada,Driver,4|",
       ["--column name=Guest"],
       "name|Ada|Ben|Dev|Ada|",
-    ],
-    "days that may be a chart's bars": [
-      "chart",
-      "Day,Weather,Visitors|2026-05-01,Sun,5|2026-05-02,Sun,7|",
-      ["--column name=Day"],
-      "name,amount|2026-05-01,5|2026-05-02,7|",
     ],
     "fuel beside tires": [
       "totals",
@@ -365,7 +320,7 @@ describe("a doubt names the option that decides, and that option gives the right
     "candidates that are numbers": [
       "stv",
       "1,2|2,1|1,2|",
-      ["--delimiter ,", "--header 0", "--column 'ballots='", "--column '1=Column 1'", "--column '2=Column 2'"],
+      ["--delimiter ,", "--header 0", "--column '1=Column 1'", "--column '2=Column 2'"],
       "1,2|1,2|2,1|1,2|",
     ],
   };
@@ -499,54 +454,10 @@ it("input that no option can fix is rejected with its cause", async () => {
     await assert.rejects(prepare(program, file, options), { code: "TABLE_UNREADABLE", message }, file);
 });
 
-it("years, months and order numbers aren't proposed as amounts, but amounts for a period are", async () => {
-  const isAmount = async (column: string): Promise<boolean> => {
+it("years, IDs and row numbers aren't proposed as amounts", async () => {
+  for (const column of ["Baujahr,1898,1954,2001", "Order no.,17,4711,380", "tokenId,8,3,5", "Place,1,2,3"]) {
     const [heading, ...cells] = column.split(",");
     const rows = ["North", "South", "North"].map((group, n) => `${group},${cells[n]}|`);
-    return sentBy(await prepare("totals", `District,${heading}|${rows.join("")}`)).startsWith("group,amount|");
-  };
-
-  for (const column of [
-    "Year built,1898,1954,2001",
-    "Year built,0,1754,1801",
-    "Year founded,1209,1386,1861",
-    "Birth month,1,7,12",
-    "YearBuilt,1898,1954,2001",
-    "Baujahr,1898,1954,2001",
-    "Year,800,1066,476",
-    "Year-month,202401,202402,202405",
-    "Year/Month,2401,2402,2405",
-    "Fiscal year,202324,202425,202425",
-    "School year,9,12,10",
-    "Month,1,7,12",
-    "Billing month,202401,202402,202405",
-    "Order No:,17,4711,380",
-    "Order no. (SAP),17,4711,380",
-    "No. Facture,10041,10057,10102",
-    "Order number:,17,4711,380",
-    "Order #,17,4711,380",
-    "Ticket #,10041,10057,10102",
-  ])
-    assert.equal(await isAmount(column), false, column);
-
-  for (const column of [
-    "Sales this year,1898,1954,2001",
-    "Cost per year,1200,1500,2400",
-    "Year to date,1200,1500,2400",
-    "Year total,1200,1500,2400",
-    "Full year sales,520,18400,7300",
-    "Full year sales,1200,2400,900",
-    "Fiscal year revenue,1200,1500,2400",
-    "Hours month,8,12,5",
-    "Sales this month,1,7,12",
-    "Rent/month,1800,1950,2000",
-    "Quarter sales,1898,1954,2001",
-    "Visits each month,1,7,12",
-    "Month,5200,18400,7300",
-    "Months,1,7,12",
-    "No. of orders,101,105,103",
-    "Guests #,3,12,7",
-    "No shows,3,12,7",
-  ])
-    assert.equal(await isAmount(column), true, column);
+    assert.match(sentBy(await prepare("totals", `District,${heading}|${rows.join("")}`)), /^group\|/, column);
+  }
 });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { preview } from "./preview.ts";
 
 async function addUp(table: string): Promise<readonly unknown[]> {
-  const outcome = await preview("totals", table);
+  const outcome = await preview("totals", table, [], ["--column", `amount=${/,(.*)/.exec(table)?.[1]}`]);
   assert.ok("result" in outcome, JSON.stringify(outcome));
   const { total, groups } = JSON.parse(outcome.result) as { total?: string; groups: readonly { total: string }[] };
   return [total, ...groups.map((group) => group.total)];

@@ -45,20 +45,18 @@ type Changes = Record<string, string | string[]>;
 
 const confirmWith =
   (changes: Changes): ConfirmMapping =>
-  async (_, { proposal, setRole, setFilter, setPublic }) =>
+  async (_, { proposal, setRole, setFilter }) =>
     Object.entries(changes).reduce(
       (mapping, [column, to]) =>
-        typeof to === "string"
-          ? setRole(mapping, column, to)
-          : setPublic(setFilter(mapping, column, to), column, false),
+        typeof to === "string" ? setRole(mapping, column, to) : setFilter(mapping, column, to),
       proposal,
     );
 
 const EVEN = /"Park".*"500\.00".*"Pool".*"500\.00"/;
 const CASES: Record<string, [program: string, changes: Changes, right: RegExp, question?: RegExp]> = {
   "no-award": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
-  "no-award-form": ["stv@1.1", {}, /"elected":\["NoAward"\]/],
-  "no-of-votes": ["stv@1.1", {}, /"elected":\["Ada"\]/],
+  "no-award-form": ["stv@1.1", { "No Award": "ranks" }, /"elected":\["NoAward"\]/, /"No Award" isn't used/],
+  "no-of-votes": ["stv@1.1", { "No. of votes": "ballots" }, /"elected":\["Ada"\]/],
   "worst-to-best": [
     "stv@1.1",
     { "Rank the designs from worst to best [Park]": "reversed" },
@@ -77,7 +75,7 @@ const CASES: Record<string, [program: string, changes: Changes, right: RegExp, q
   signup: ["reward-root", {}, /no column for "amount"/],
   "native-coin": ["reward-root", {}, /different currencies in the column "token_address"/],
   "sales-year": ["totals", {}, /"7600".*"8100"|"8100".*"7600"/],
-  absent: ["statistics", { Result: "value", Room: ["105"] }, /"average":"7\.5"/, /"Room" has the program's "value"/],
+  absent: ["statistics", { Result: "value", Room: ["105"] }, /"average":"7\.5"/, /"Room" as "value"/],
 };
 
 for (const [name, [program, changes, right, question]] of Object.entries(CASES)) {

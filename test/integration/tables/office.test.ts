@@ -78,7 +78,10 @@ it("neither a title nor a heading takes part in a draw, and the first person of 
 it("a draw stops at numbers that may be tickets, and a note stops nothing", async () => {
   const outcome = await preview("draw", "name,points\nAda,50\nBen,1\n", DRAW);
   assert.match("refusal" in outcome ? outcome.refusal : "", /"points" isn't used, but has numbers/);
-  assert.match(getSummary(await preview("draw", "name,why\nAda,came late\nBen,\n", DRAW)), /column "why" not used/);
+  assert.match(
+    getSummary(await preview("draw", "name,why\nAda,came late\nBen,will pay soon\n", DRAW)),
+    /column "why" not used/,
+  );
 });
 
 it("a total isn't added to the sum, unless somebody says that it's data", async () => {

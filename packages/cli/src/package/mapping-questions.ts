@@ -93,6 +93,7 @@ function listAnswers(question: Question, { columns, roles }: MappingView): strin
           ...(roles.includes("time") ? ["unique"] : []),
         ],
         filter: [`${number}=only VALUE`],
+        account: [question.role],
         voter: ["unique"],
         choice: [`${number}=${nextRank}`],
       }[question.couldBe];

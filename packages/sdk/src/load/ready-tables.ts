@@ -22,7 +22,7 @@ import {
 } from "@quorate/tables/internal";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
 import { followLink } from "../programs/tables/follow-link.ts";
-import { describeQuestion, requireAnswered } from "../programs/tables/open-questions.ts";
+import { describeQuestion, requireAnswered, withStatedFilters } from "../programs/tables/open-questions.ts";
 import { getFormatOptions } from "../programs/tables/record.ts";
 import { isSavedAs } from "../programs/tables/saved-encoding.ts";
 import { unlessRefused } from "../programs/tables/unless-refused.ts";
@@ -198,7 +198,7 @@ async function readForProgram(
     if (confirm !== undefined && !isConfirmed) {
       const settled = tryWithoutScreen(cells, program, given);
       if (settled !== undefined) return { ...settled, options: given, cells };
-      mapping = await confirm(name, reviewMapping(cells, program, given));
+      mapping = withStatedFilters(await confirm(name, reviewMapping(cells, program, given)));
       isConfirmed = true;
     }
 
@@ -247,11 +247,15 @@ function mayUseWholeFile({ options, columns }: Program, settings: PrepareOptions
 function tryWithoutScreen(cells: Cells, program: Program, options: PrepareOptions): PreparedTable | undefined {
   try {
     const prepared = prepareTable(cells, program, options);
+    const { doubts, input } = prepared;
+    if (input === undefined) return doubts[0]?.option === "column" ? undefined : prepared;
+
     // Only its owner can add `public` to a mapping's file.
-    const { doubts, input: { questions = [] } = {} } = prepared;
-    const isOpen =
-      doubts[0]?.option === "column" || (questions.length > 0 && !questions.some(({ kind }) => kind === "public"));
-    return isOpen ? undefined : prepared;
+    const { questions, report } = input;
+    if (questions.some(({ kind }) => kind === "public")) return prepared;
+
+    const hasOthers = report.unused.length > 0 || report.used.some(({ column, as }) => !isStated(column, as, options));
+    return questions.length > 0 || (hasOthers && options.mapping === undefined) ? undefined : prepared;
   } catch (error) {
     const hasOwnHeadings = cells.columns.every((column) =>
       program.columns.some(({ name }) => name === column.toLowerCase()),
@@ -260,6 +264,10 @@ function tryWithoutScreen(cells: Cells, program: Program, options: PrepareOption
     if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || isEmpty || options.mapping) throw error;
     return undefined;
   }
+}
+
+function isStated(column: string, role: string, { columns = {} }: PrepareOptions): boolean {
+  return column.toLowerCase() === role.toLowerCase() || columns[role] === column;
 }
 
 /** @throws FatalError `USAGE_FILE` for a table that is too large, before any is parsed. */

@@ -45,11 +45,12 @@ export function adviseMapping(
     given.length === 0 ? "" : `, in place of ${given.map(([name]) => spelling.option(name)).join(" and ")}`;
   if (spelling === SOURCE_SPELLING) return `pass it as table.mapping${instead}`;
 
-  const roles = questions.flatMap((one) =>
-    one.kind === "guess" && mapping.columns[one.as] === one.column
-      ? spelling.answer({ option: "column", column: one.as, question: "", readings: [] }, one.column)
-      : [],
-  );
+  const toFlag = (role: string, column: string): string =>
+    spelling.answer({ option: "column", column: role, question: "", readings: [] }, column);
+  const roles = questions.flatMap((one) => {
+    if (one.kind === "unused") return one.isLikely && one.role !== undefined ? toFlag(one.role, one.column) : [];
+    return one.kind === "guess" && mapping.columns[one.as] === one.column ? toFlag(one.as, one.column) : [];
+  });
   const shortcut = roles.length === questions.length ? `. Or just add ${roles.join(" ")}` : "";
   return `save it as a file for ${spelling.option("mapping")}${instead}${shortcut}`;
 }

@@ -89,7 +89,10 @@ export type LoadOptions = {
   readonly rehearse?: boolean | undefined;
   /** Default: an ambiguous table is an error that lists the options that resolve it. */
   readonly ask?: AskAboutTable | undefined;
-  /** Called for a ready program's table that leaves a question open. Default: an error that proposes a mapping. */
+  /**
+   * Called for a ready program's table that has other headings, or doubtful ballots. Default: a guess that could
+   * change the result is an error.
+   */
   readonly confirmMapping?: ConfirmMapping | undefined;
   /** Default: only the ready programs of this release. */
   readonly findProgram?: ((name: string) => Promise<Program | undefined>) | undefined;

@@ -3,6 +3,7 @@ import { createChoiceReader, nameKey } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../columns.ts";
 import { isPlaceholder, parseRank } from "../internal/cells/cell-shapes.ts";
 import { type Column, describeColumns } from "../internal/columns/describe-columns.ts";
+import { TableProblem } from "../internal/formats/split-csv.ts";
 import { askForHeading, MAX_TITLE_LINES } from "../internal/rows/ballot-rows.ts";
 import { withSpelling } from "../mapping/questions.ts";
 import { respell } from "../mapping/roles.ts";
@@ -40,7 +41,11 @@ export function findHeadingDoubt({ columns, rows, source }: Cells, candidates: r
   return heading && askForHeading([heading, { line: source.known.headerLine, cells: columns }]);
 }
 
-/** Undefined if the user has chosen ranks, or nothing shows which columns have the ballots. */
+/**
+ * Undefined if the user has chosen ranks, or several sets of columns could have the ballots.
+ *
+ * @throws TableProblem if none has.
+ */
 export function proposeBallots(
   table: Cells,
   candidates: readonly string[],
@@ -77,8 +82,6 @@ function findGrid(
   candidates: readonly string[],
 ): ProposedBallots | undefined {
   const labeled = listLabels(table, table.columns).filter(({ name }) => columns.some((one) => one.name === name));
-  const getQuestion = ({ heading, label }: (typeof labeled)[number]): string =>
-    heading.slice(0, heading.lastIndexOf(label));
 
   const named = labeled.filter(({ heading, label }) =>
     candidates.length > 0
@@ -126,8 +129,32 @@ function findByCells(
   });
   if (list !== undefined) return otherList ? undefined : { columns: {}, ranking: proposeList(table, list.name) };
 
-  const ranks = columns.filter((column) => hasChoices(column, candidates)).map(({ name }, n) => [n + 1, name]);
-  return ranks.length === 0 ? undefined : { columns: Object.fromEntries(ranks) };
+  const ranks = columns.filter((column) => hasChoices(column, candidates)).map(({ name }) => name);
+  if (ranks.length === 0 && candidates.length > 0 && table.rows.length > 0)
+    throw new TableProblem(
+      "no column has the candidates in its cells, and none is headed by one; check their names, or give each rank or each candidate one column",
+    );
+
+  const numbering = ranks.length === 1 ? columns.find(countsUpAgain) : undefined;
+  if (numbering !== undefined)
+    throw new TableProblem(
+      `"${numbering.name}" seems to give each rank its own line; pivot the table, so that each ballot has one line, and each rank a column`,
+    );
+
+  // A form may ask about several offices with the same candidates.
+  const questions = new Set(listLabels(table, ranks).map(getQuestion));
+  return questions.size === 1 ? { columns: Object.fromEntries(ranks.map((name, n) => [n + 1, name])) } : undefined;
+}
+
+/** Whether a column goes like 1, 2, 1, 2, 3. */
+function countsUpAgain({ cells }: Column): boolean {
+  const steps = cells.filter((cell, n) => Number(cell) === Number(cells[n - 1]) + 1).length;
+  const starts = cells.filter((cell) => cell === "1").length;
+  return starts > 1 && steps > cells.length / 3 && starts + steps > cells.length * 0.9;
+}
+
+function getQuestion({ heading, label }: Readonly<Record<"heading" | "label", string>>): string {
+  return heading.slice(0, heading.lastIndexOf(label));
 }
 
 function hasChoices({ cells }: Pick<Column, "cells">, candidates: readonly string[]): boolean {

@@ -51,7 +51,8 @@ for (const [what, cells, use, inCount = use] of [
 
 test("a role is only a question if another reading is possible", async () => {
   assert.deepEqual(await ask("totals", "Payee,Amount/Ada,5/Bo,70"), []);
-  assert.deepEqual(await ask("statistics", "Pupil,Score/Ada Lind,5/Bo Marsh,70"), []);
+  assert.deepEqual(await ask("statistics", "Score/5/70"), []);
+  assert.deepEqual(await ask("chart", "name,Order/Ada,5/Bo,70"), ["guess:Order:amount"]);
   assert.deepEqual(await ask("totals", "Payee,Net/Ada,5/Bo,70"), ["guess:Net:amount"]);
   assert.deepEqual(await ask("totals", "Payee,Net/Ada,5/Bo,70", { columns: { amount: "Net" } }), []);
 });
@@ -138,4 +139,27 @@ test("a title above ballots is asked about, since a voter could imitate a headin
     assert.partialDeepStrictEqual(doubts, [{ option: "header", readings: [{ value: 3 }, { value: 1 }] }]);
     assert.equal((await open("stv", `Board election//${table}`, { header: 3 })).input?.report.rows, 1);
   }
+});
+
+test("distinct numbers in a longer table aren't offered as its likeliest weights", async () => {
+  const isLikely = async (numbers: readonly number[]) => {
+    const { input } = await open("stv", `n,1/${numbers.map((number) => `${number},Ada Lind`).join("/")}`);
+    return input?.questions.some((question) => question.kind === "unused" && question.isLikely);
+  };
+  const ids = Array.from({ length: 20 }, (_, n) => 3 * n + 1);
+  assert.deepEqual([await isLikely(ids), await isLikely([...ids, 1])], [false, true]);
+});
+
+test("a layout that can't be read is refused with its cause, and several offices are asked about", async () => {
+  await assert.rejects(open("stv", "b,r,c/a,1,Ada Lind/a,2,Bo Marsh/b,1,Bo Marsh/b,2,Cy Okoro"), /"r" .* pivot/);
+  await assert.rejects(open("stv", "Box,Mark/north,yes"), /no column has the candidates/);
+
+  const offices = "Chair [A],Chair [B],Clerk [A],Clerk [B]/Ada Lind,Bo Marsh,Bo Marsh,Ada Lind";
+  assert.partialDeepStrictEqual((await open("stv", offices)).doubts, [{ option: "column", column: "1" }]);
+});
+
+test("unused addresses are asked about where a program could pay them, and repeated voters in any count", async () => {
+  const [a, b] = ["a", "b"].map((digit) => `0x${digit.repeat(40)}`);
+  assert.deepEqual(await ask("reward-root", `account,amount,An/${a},5,${b}`), ["unused:An:account:beneficiary"]);
+  assert.deepEqual(await ask("stv@1.1", "Wer,Choice 1/a@x.org,Ada/a@x.org,Bo"), ["unused:Wer:voter"]);
 });

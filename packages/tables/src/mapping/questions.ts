@@ -3,7 +3,7 @@ import { createChoiceReader, normalizeName, type ProgramColumn } from "@quorate/
 import type { ColumnChoice } from "../columns.ts";
 import { classifyCell, isCertainRank, isSameColumn, type Shape } from "../internal/cells/cell-shapes.ts";
 import { wantedShape } from "../internal/columns/choose-columns.ts";
-import { describeColumns, hasQuantities, hasRowNumbers, isLabel } from "../internal/columns/describe-columns.ts";
+import { describeColumns, hasRepeats, isKey, isNumeric } from "../internal/columns/describe-columns.ts";
 import type { Cells } from "../read-table.ts";
 import { listCells } from "./row-filter.ts";
 import type { TableMapping } from "./types.ts";
@@ -17,8 +17,8 @@ export type Question =
   | {
       readonly kind: "unused";
       readonly column: string;
-      readonly couldBe: ColumnUse | "choice";
-      /** The program's column for weights or amounts, if nothing has that role. */
+      readonly couldBe: ColumnUse | "choice" | "account";
+      /** The program's column for such numbers or accounts, if nothing has that role. */
       readonly role?: string | undefined;
       /** No other column could have that role. */
       readonly isLikely?: boolean;
@@ -54,7 +54,7 @@ export function classifyColumn(table: Cells, column: string, isCount: boolean): 
 
   const [sample] = describeColumns(table, [column]);
   if (sample === undefined) return undefined;
-  if (sample.shape === "number" || hasQuantities(sample)) return "weight";
+  if (isNumeric(sample)) return "weight";
 
   // A date that only some rows have, such as that of a refund, sets them apart.
   const hasBlanks = filled.length < all.length;
@@ -95,7 +95,7 @@ export function listAssumptions(
   needed: readonly ProgramColumn[],
   candidates: readonly string[] | undefined,
 ): readonly Question[] {
-  const isCount = candidates !== undefined;
+  const isCount = needed.some(({ seriesUpTo }) => seriesUpTo !== undefined);
   const readChoice = createChoiceReader(candidates ?? []);
   const isChoice = (cell: string): boolean => candidates?.includes(readChoice(cell)) === true;
 
@@ -111,13 +111,18 @@ export function listAssumptions(
 
   const uses = describeColumns(table, ignore).map((column) => ({ column, couldBe: getUse(column.name) }));
   const weights = uses.filter(({ couldBe }) => couldBe === "weight");
-  const role = needed.find((one) => columns[one.name] === undefined && wantedShape(one) === "number")?.name;
+  const findOpenRole = (shape: string): string | undefined =>
+    needed.find((one) => columns[one.name] === undefined && wantedShape(one) === shape)?.name;
 
   const unused = uses.flatMap(({ column, couldBe }): readonly Question[] => {
-    if (couldBe !== "weight") return couldBe === undefined ? [] : [{ kind: "unused", column: column.name, couldBe }];
+    const question = { kind: "unused", column: column.name } as const;
+    const payee = column.shape === "address" ? findOpenRole("address") : undefined;
+    if (payee !== undefined) return [{ ...question, couldBe: "account", role: payee }];
+    if (couldBe !== "weight") return couldBe === undefined ? [] : [{ ...question, couldBe }];
 
-    const isLikely = weights.length === 1 && !isLabel(column) && !hasRowNumbers(column, 3);
-    return [{ kind: "unused", column: column.name, couldBe, role, isLikely }];
+    // In a longer table, weights repeat and IDs don't.
+    const mayWeigh = !isKey(column) && (hasRepeats(column) || column.cells.length <= MAX_CATEGORIES);
+    return [{ ...question, couldBe, role: findOpenRole("number"), isLikely: weights.length === 1 && mayWeigh }];
   });
   return ranking === undefined || ranking.layout === "list" ? unused : [{ kind: "direction" }, ...unused];
 }
@@ -134,16 +139,15 @@ export function listGuesses(
   const stated = Object.entries(columns).flatMap((pair) => (isStated(pair) ? pair[1] : []));
   const free = describeColumns(table).filter(({ name, shape }) => shape !== "empty" && !stated.includes(name));
 
+  // Days can be a chart's bars or groups, but no entrants.
+  const isList = needed.every(({ isOptional, holds }) => (isOptional ? holds === "integer" : holds === "name"));
   const isForced = ([own, column]: readonly [string, string]): boolean => {
     const wanted = needed.find(({ name }) => name === own);
     if (wanted === undefined || wanted.isOptional || (own === "1" && columns["2"])) return false;
 
-    const fitting = free.filter((one) => {
-      const isNumeric = one.shape === "number" || hasQuantities(one);
-      const mayName = !isNumeric && (one.shape !== "date" || own !== "name");
-      return { number: isNumeric, address: one.shape === "address", name: mayName }[wantedShape(wanted)];
-    });
-    return free.length === 1 || (fitting.length === 1 && fitting[0]?.name === column);
+    // A table's only numbers or addresses may still be IDs, where the amounts or accounts are missing.
+    const [only, other] = free.filter((one) => !isNumeric(one) && (one.shape !== "date" || !isList));
+    return table.columns.length === 1 || (wantedShape(wanted) === "name" && only?.name === column && !other);
   };
 
   const isDeciding = unique !== undefined && hasRepeatedIds(table, unique);

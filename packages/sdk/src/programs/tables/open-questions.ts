@@ -17,6 +17,7 @@ const USES = {
   weight: "has numbers. They could be tickets, weights, amounts or IDs",
   filter: "has a few categories. They could be a status that decides which rows count, or the direction of money",
   voter: "could identify voters. Without such a column, every row counts, even a voter's second one",
+  account: "has addresses. They could be who gets paid",
   choice: "names candidates. It could be one of the ranks",
 } as const;
 
@@ -34,10 +35,17 @@ export function requireAnswered(
 
   const proposal = questions.reduce(answerLikeliest, { ...input.mapping, ...getFormatOptions(options) });
   const mapping = formatMapping(proposal);
-  const lines = questions
-    .slice(0, MAX_LISTED)
-    .map((one) => `${describeQuestion(one)} ${adviseOn(one, proposal)}`.trim());
-  if (questions.length > MAX_LISTED) lines.push(`${questions.length - MAX_LISTED} more are in the mapping.`);
+  const guesses = questions.flatMap((one) => (one.kind === "guess" ? describeRole(one) : []));
+  const others = questions.filter(({ kind }) => kind !== "guess");
+  const lines = [
+    ...(guesses.length === 0 ? [] : [`Guessed: ${guesses.join(", ")}.`]),
+    // A wide export's unused columns mustn't crowd out the rest.
+    ...[false, true].flatMap((isUnused) => {
+      const alike = others.filter(({ kind }) => (kind === "unused") === isUnused);
+      const listed = alike.slice(0, MAX_LISTED).map((one) => `${describeQuestion(one)} ${adviseOn(one, proposal)}`);
+      return alike.length > MAX_LISTED ? [...listed, `${alike.length - MAX_LISTED} more are in the mapping.`] : listed;
+    }),
+  ];
 
   throw new FatalError(
     "USAGE_PROGRAM",
@@ -51,7 +59,7 @@ export function requireAnswered(
 export function describeQuestion(question: Question): string {
   switch (question.kind) {
     case "guess":
-      return `It's a guess that ${quote(question.column)} has ${nameRole(question.as)}.`;
+      return `Guessed: ${describeRole(question)}.`;
     case "unused":
       return `${quote(question.column)} isn't used, but ${USES[question.couldBe]}.`;
     case "direction":
@@ -89,8 +97,11 @@ function adviseOn(question: Question, { columns, ranking, exemptIds = [] }: Tabl
         return `The mapping reads it as "${role}". If that's wrong, move it from "columns" to "ignore".`;
 
       const move = 'The mapping ignores it. To change that, move it from "ignore" to';
+      const read =
+        role === undefined ? "The mapping ignores it." : `${move} "columns", as "${role}": ${quote(column)}.`;
       return {
-        weight: role === undefined ? "The mapping ignores it." : `${move} "columns", as "${role}": ${quote(column)}.`,
+        weight: read,
+        account: read,
         filter: `${move} "where": {${quote(column)}: {"keep": ["VALUE"], "public": false}}. If it gives amounts their signs, write those in the file.`,
         voter: `${move} "unique".`,
         choice: `${move} "columns".`,
@@ -129,14 +140,18 @@ function answerLikeliest(mapping: TableMapping, question: Question): TableMappin
   return "text" in question ? withConfirmed(mapping, question.text) : mapping;
 }
 
-/** One line for each member. Invisible characters are escaped, so the text survives a terminal. */
-function formatMapping(mapping: TableMapping): string {
+/** Makes each filter private that doesn't say. */
+export function withStatedFilters(mapping: TableMapping): TableMapping {
   const filters = Object.entries(mapping.where ?? {}).map(([name, filter]) => [
     name,
     { ...filter, public: filter.public ?? false },
   ]);
-  const stated = { ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) };
-  const members = Object.entries(stated).flatMap(([name, value]) =>
+  return filters.length === 0 ? mapping : { ...mapping, where: Object.fromEntries(filters) };
+}
+
+/** One line for each member. Invisible characters are escaped, so the text survives a terminal. */
+function formatMapping(mapping: TableMapping): string {
+  const members = Object.entries(withStatedFilters(mapping)).flatMap(([name, value]) =>
     value === undefined
       ? []
       : `  "${name}": ${JSON.stringify(value).replace(/[\p{DI}\p{C}\p{Zl}\p{Zp}]/gu, escapeUnits)}`,
@@ -148,12 +163,13 @@ function escapeUnits(letter: string): string {
   return letter.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-function nameRole(role: string): string {
-  if (/^\d+$/.test(role)) return `choice ${role}`;
-  return (
-    { list: "whole rankings, the best first", unique: "the voters' IDs", time: "the ballots' times" }[role] ??
-    `the program's "${role}"`
-  );
+function describeRole({ column, as }: { readonly column: string; readonly as: string }): string {
+  const roles = new Map([
+    ["list", "whole rankings with the best first"],
+    ["unique", "the voters' IDs"],
+    ["time", "the ballots' times"],
+  ]);
+  return `${quote(column)} as ${/^\d+$/.test(as) ? `choice ${as}` : (roles.get(as) ?? quote(as))}`;
 }
 
 function quoteAll(names: readonly string[]): string {

@@ -2,16 +2,17 @@ import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
 import type { Cells } from "../../read-table.ts";
 import type { TableDoubt } from "../../types.ts";
-import { isSameColumn, parseRank, type Shape } from "../cells/cell-shapes.ts";
+import { isChoiceWord, isSameColumn, parseRank, type Shape, splitWords } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
-import { type Column, describeColumns, hasQuantities, isIndex, isKey, isLabel, overlaps } from "./describe-columns.ts";
-import { findEntrants, findNames, findNumbers, findPeriods, mayIdentifyRows } from "./plausible-column.ts";
-
-const LATER_CHOICE = /second|third|fourth|fifth|choice|pref|rank|wahl|backup|reserve|alternat/i;
-const COUNT = /ticket|entries|chances?|weight|count|quantity|qty|shares|\blose\b|anzahl|gewicht/i;
-const BALLOT_COUNT = /^(?:count|anzahl)$/i;
-const PAYEE = /benefici|begünstig|payee|pay ?(?:to|out)|recipient|empfänger/i;
-const RANK = /^(?:rank|ranking|preference|choice|rang|präferenz)$/i;
+import {
+  type Column,
+  describeColumns,
+  hasPeriods,
+  hasRepeats,
+  isKey,
+  isNumeric,
+  overlaps,
+} from "./describe-columns.ts";
 
 /** The state of matching a program's columns to a table's. */
 type Matching = {
@@ -29,7 +30,7 @@ type Matching = {
 type Outcome = Column | TableDoubt | undefined;
 
 /**
- * Matches a program's columns to a table's, by name or because only one is plausible. Anything else is a doubt.
+ * Proposes a table's column for each of a program's, by name or because one is likeliest. A tie is a doubt.
  *
  * @param chosen The user's choices. An empty string means none.
  * @param reserved Columns that are read in another way.
@@ -70,17 +71,6 @@ function listOpen({ plain, choice }: Matching): readonly ProgramColumn[] {
   return plain.filter(({ name }) => !choice.has(name));
 }
 
-/** Whether the program reads one column of names, and no numbers to compute with. */
-function isList({ plain, ranks }: Matching): boolean {
-  return ranks.length === 0 && plain.filter(({ isOptional, holds }) => !isOptional || holds !== "integer").length === 1;
-}
-
-/** Whether another required column of the program could take the same columns of the table. */
-function isContested(matching: Matching, column: ProgramColumn): boolean {
-  const others = listOpen(matching).filter((other) => other !== column && !other.isOptional);
-  return others.some((other) => wantedShape(other) === wantedShape(column));
-}
-
 function matchByHeading({ columns, plain, ranks, choice, reserved }: Matching): TableDoubt | undefined {
   let doubt: TableDoubt | undefined;
   for (const name of [...plain.map((column) => column.name), ...ranks]) {
@@ -101,17 +91,15 @@ function matchByHeading({ columns, plain, ranks, choice, reserved }: Matching): 
 }
 
 function matchByCells(matching: Matching): TableDoubt | undefined {
-  const { plain, choice } = matching;
   requireBallotLines(matching);
-  const isForeign = plain.some(({ name, isOptional }) => !isOptional && !isSameColumn(name, choice.get(name) ?? ""));
 
   // Numbers and addresses first: they leave fewer columns for the names.
   const isName = (column: ProgramColumn): number => Number(wantedShape(column) === "name");
   for (const column of [...listOpen(matching)].sort((a, b) => isName(a) - isName(b))) {
-    const outcome = column.isOptional ? matchOptional(matching, column, isForeign) : matchRequired(matching, column);
+    const outcome = column.isOptional ? matchOptional(matching, column) : matchRequired(matching, column);
     if (outcome === undefined) continue;
     if ("question" in outcome) return outcome;
-    choice.set(column.name, outcome.name);
+    matching.choice.set(column.name, outcome.name);
   }
   return undefined;
 }
@@ -121,83 +109,71 @@ function requireBallotLines(matching: Matching): void {
   const { ranks, choice, isHeadless } = matching;
   if (ranks.length === 0 || choice.has("1") || isHeadless) return;
 
-  const free = listFree(matching);
-  const count = (shape: Shape): number => free.filter((column) => column.shape === shape).length;
-  const lacksCandidates = count("name") < (count("number") > 1 ? 2 : 1);
-  const isByRank = free.some(({ heading, shape }) => shape === "number" && RANK.test(heading));
-  if (lacksCandidates || isByRank)
+  const count = (shape: Shape): number => listFree(matching).filter((column) => column.shape === shape).length;
+  const hasLinePerRank = listFree(matching).some(
+    ({ heading, shape }) => shape === "number" && isChoiceWord(heading.toLowerCase()),
+  );
+  if (hasLinePerRank || count("name") < (count("number") > 1 ? 2 : 1))
     throw new TableProblem(
       'it has no column "1" for the first choices; each line has to list the names of the candidates in order of choice, under the headings 1, 2, 3 and so on',
     );
 }
 
-/** @param isForeign Whether the table has other headings than the program. If not, it may mean to go without. */
-function matchOptional(matching: Matching, column: ProgramColumn, isForeign: boolean): Outcome {
-  const { name } = column;
-  const shape = wantedShape(column);
+/** Weights and accounts stay open, since an unused column of them is a question anyway. */
+function matchOptional(matching: Matching, column: ProgramColumn): Outcome {
   const free = listFree(matching);
-  const fitting = free.filter((one) => one.shape === shape);
-  const isBallots = matching.ranks.length > 0;
-
   const isSpare = free.length > listOpen(matching).filter((other) => !other.isOptional).length;
-  if (!isSpare || shape === "name") return undefined;
-  if (shape === "address")
-    return fitting.some(({ heading }) => PAYEE.test(heading)) ? columnDoubt(name, fitting, true) : undefined;
+  if (!isSpare || wantedShape(column) !== "number") return undefined;
+  if (column.name !== "amount")
+    return column.name === "ballots" ? free.find(({ heading }) => /^count$/i.test(heading)) : undefined;
 
-  // Numbers next to a list of names usually aren't weights, unless their heading suggests it.
-  const isCandidate = (one: Column): boolean =>
-    !isIndex(one) && (isList(matching) ? one.heading === "" || COUNT.test(one.heading) : !isLabel(one));
-  if (!fitting.some(isCandidate)) {
-    // Continuing without them would count lines instead of adding amounts.
-    const untidy = isBallots ? [] : free.filter((one) => isCandidate(one) && hasQuantities(one));
-    return untidy.length > 0 ? columnDoubt(name, untidy, true) : undefined;
-  }
-
-  const [only, other] = fitting.filter((one) => !isKey(one));
-  const hasRival = other !== undefined || (fitting.length > 1 && free.some(hasQuantities));
-  if (only === undefined || hasRival || isContested(matching, column)) return columnDoubt(name, fitting, true);
-  if (mayIdentifyRows(only, name, free)) return columnDoubt(name, listNumeric(free), true);
-
-  const isMeant = isBallots ? BALLOT_COUNT.test(only.heading) : isForeign && name === "amount";
-  return isMeant ? only : columnDoubt(name, fitting, true);
+  const fitting = free.filter((one) => canHold(one, column) && !isKey(one));
+  const [only, other] = fitting;
+  return other === undefined ? only : columnDoubt(column.name, fitting, true);
 }
 
 function matchRequired(matching: Matching, column: ProgramColumn): Outcome {
-  const { name } = column;
-  const shape = wantedShape(column);
+  const { name, holds } = column;
   const free = listFree(matching);
   if (free.length === 0) throw missing(name, matching.columns);
 
-  const periods = column.holds === "period" ? findPeriods(free) : undefined;
-  const plausible = periods ?? (isContested(matching, column) ? undefined : findPlausible(matching, column));
-  if (plausible !== undefined) return plausible;
+  const fitting = narrow(free, (one) => canHold(one, column));
+  const isNamed = (one: Column): boolean => splitWords(one.heading).includes(name);
+  const hints = {
+    number: [isNamed, (one: Column) => !isKey(one)],
+    address: [isNamed],
+    // Grouping by a column without repeats would add nothing up, and a list's names are no few categories.
+    name: [
+      (one: Column) => one.cells.length === Math.max(...fitting.map(({ cells }) => cells.length)),
+      (one: Column) => name !== "name" || new Set(one.cells).size > (one.cells.length * 2) / 3,
+      (one: Column) => hasPeriods(one) === (holds === "period"),
+      (one: Column) => name !== "group" || hasRepeats(one),
+      isNamed,
+    ],
+  }[wantedShape(column)];
 
-  const fitting = shape === "number" ? listNumeric(free) : free.filter((one) => one.shape === shape);
-  return columnDoubt(name, shape !== "name" && fitting.length > 0 ? fitting : free, false);
+  const [likeliest, rival] = hints.reduce(narrow, fitting);
+  const isId =
+    wantedShape(column) === "number" &&
+    likeliest !== undefined &&
+    isKey(likeliest) &&
+    !isNamed(likeliest) &&
+    matching.columns.length > 1;
+  const isPlausible = likeliest !== undefined && (free.length === 1 || canHold(likeliest, column)) && !isId;
+  return isPlausible && rival === undefined
+    ? likeliest
+    : columnDoubt(name, wantedShape(column) === "name" ? free : fitting, false);
 }
 
-/** The columns of numbers, with or without units. */
-function listNumeric(columns: readonly Column[]): readonly Column[] {
-  return columns.filter((column) => column.shape === "number" || hasQuantities(column));
+/** Keeps the columns that pass a test, unless none does. */
+function narrow(columns: readonly Column[], test: (column: Column) => boolean): readonly Column[] {
+  return columns.some(test) ? columns.filter(test) : columns;
 }
 
-function findPlausible(matching: Matching, column: ProgramColumn): Column | undefined {
+/** Whether a table's column has the kind of cells that a program's column takes. */
+function canHold(own: Column, column: ProgramColumn): boolean {
   const shape = wantedShape(column);
-  const free = listFree(matching);
-  const fitting = free.filter((one) => one.shape === shape);
-  const [only] = fitting.length === 1 ? fitting : [];
-
-  if (shape === "address") return only === undefined || isLabel(only) ? undefined : only;
-  if (shape === "number") {
-    if (only !== undefined && matching.columns.length > 1 && mayIdentifyRows(only, column.name, free)) return undefined;
-    if (only !== undefined && !isLabel(only)) return only;
-    return findNumbers(column.name, free, matching.plain.length === 1);
-  }
-
-  if (free.length === 1) return free[0];
-  if (!isList(matching)) return column.holds === "name" ? findNames(column, free) : undefined;
-  const isBesideNumbers = only !== undefined && free.every((one) => one === only || one.shape === "number");
-  return isBesideNumbers ? only : findEntrants(column, free);
+  return shape === "address" ? own.shape === "address" : isNumeric(own) === (shape === "number");
 }
 
 /** Matches ranks without descriptive headings: each column of a ballot has the same candidates as the others. */
@@ -221,7 +197,7 @@ function matchRanks(matching: Matching): TableDoubt | undefined {
 
     // If the ranks were named by hand, any other text column may be the next one.
     const isNamedByHand = chosen.some(({ heading }) => parseRank(heading) === undefined);
-    const likely = texts.filter((one) => overlaps(one, chosen) || LATER_CHOICE.test(one.heading));
+    const likely = texts.filter((one) => overlaps(one, chosen));
     if (likely.length > 0 && !isNamedByHand) return columnDoubt(rank, likely, true);
     return texts.length > 0 && (isHeadless || isNamedByHand) ? columnDoubt(rank, texts, true) : undefined;
   }

@@ -1,6 +1,5 @@
 import type { Cells } from "../../read-table.ts";
-import { classifyCell, isValue, type Shape, splitWords } from "../cells/cell-shapes.ts";
-import { holdsLabels } from "./labels.ts";
+import { classifyCell, isValue, type Shape } from "../cells/cell-shapes.ts";
 
 /** A column of the file. */
 export type Column = {
@@ -16,7 +15,10 @@ export type Column = {
 /** Cells to sample per column. */
 const SAMPLE = 500;
 const ID = /(?:^|[^\p{L}])(?:id|nr|no)\.?$|nummer$|^#$/iu;
-const YEAR = /^(?:19|20)\d\d$/;
+/** As in `tokenId`. */
+const ID_SUFFIX = /\p{Ll}I[dD]$/u;
+/** A year, or Unix time in seconds or milliseconds. */
+const TIME = /^(?:(?:18|19|20)\d\d|1[5-9]\d{8}(?:\d{3})?)$/;
 const MONTH_OR_QUARTER = /^(?:19|20)\d\d[-/ ]?(?:0[1-9]|1[0-2]|Q[1-4])$/i;
 /** A number with words around it, or a duration: `100 kg`, `ca. 20`, `7:30`. Not a date or a phone number. */
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
@@ -46,36 +48,11 @@ export function describeColumns(
   });
 }
 
-/** Whether a column's numbers aren't meant to be summed. */
-export function isLabel({ heading, cells }: Column): boolean {
-  return holdsLabels(heading, cells);
-}
-
-/** Whether a column only counts the rows from 0 or 1, as a rank or an index does. */
-export function hasRowNumbers({ cells }: Column, minRows: number): boolean {
+/** Whether a column's numbers seem to identify its rows, as IDs, times and row numbers do. Only a proposal may go by it. */
+export function isKey({ heading, cells }: Column): boolean {
   const start = cells[0] === "0" ? 0 : 1;
-  return cells.length >= minRows && cells.every((cell, n) => cell === String(start + n));
-}
-
-/** Whether heading and cells agree that a column's numbers only identify its rows, as IDs and years do. */
-export function isKey(column: Column): boolean {
-  const { heading, cells } = column;
-  if (isIndex(column)) return true;
-  if (!isLabel(column) || !hasIntegers(column)) return false;
-
-  const isRowNumber = cells.length > 2 && cells.every((cell, n) => Number(cell) === Number(cells[0]) + n);
-  const isYear = cells.every((cell) => YEAR.test(cell));
-  return isYear || (isRowNumber && Number(cells[0]) <= 1) || (ID.test(heading) && !hasRepeats(column));
-}
-
-/** Whether a column has no heading and counts from 0, like the index that pandas writes. */
-export function isIndex(column: Column): boolean {
-  return column.heading === "" && column.cells[0] === "0" && hasRowNumbers(column, 3);
-}
-
-/** Whether a column has nothing but digits. */
-export function hasIntegers({ cells }: Column): boolean {
-  return cells.every((cell) => /^\d+$/.test(cell));
+  const countsRows = cells.length > 2 && cells.every((cell, n) => cell === String(start + n));
+  return countsRows || ID.test(heading) || ID_SUFFIX.test(heading) || cells.every((cell) => TIME.test(cell));
 }
 
 /** Whether a column has days, months or quarters. */
@@ -83,24 +60,16 @@ export function hasPeriods({ shape, cells }: Column): boolean {
   return shape === "date" || (shape !== "number" && cells.every((cell) => MONTH_OR_QUARTER.test(cell)));
 }
 
-/** Whether a column of text may be numbers that were typed with units or remarks. */
-export function hasQuantities({ shape, cells }: Column): boolean {
-  return shape === "name" && cells.filter((cell) => QUANTITY.test(cell)).length >= cells.length / 4;
+/** Whether a column has numbers, which may have been typed with units or remarks. */
+export function isNumeric({ shape, cells }: Column): boolean {
+  return (
+    shape === "number" || (shape === "name" && cells.filter((cell) => QUANTITY.test(cell)).length >= cells.length / 4)
+  );
 }
 
 /** Whether some cell appears twice. */
 export function hasRepeats({ cells }: Column): boolean {
   return new Set(cells).size < cells.length;
-}
-
-/** Whether a column has few different values, as categories do. */
-export function hasCategories({ cells }: Column): boolean {
-  return new Set(cells).size <= (cells.length * 2) / 3;
-}
-
-/** Whether one of the heading's words is the program's name for a column, as in `evt_block_number`. */
-export function mentions({ heading }: Column, name: string): boolean {
-  return splitWords(heading).includes(name);
 }
 
 /** Whether most of a column's cells also appear in other columns. */

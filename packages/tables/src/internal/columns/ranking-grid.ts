@@ -6,7 +6,7 @@ import type { Cells } from "../../read-table.ts";
 import { isChoiceWord, isPlaceholder, parseRank, splitWords } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
-import { type Column, describeColumns, hasRepeats, isLabel } from "./describe-columns.ts";
+import { type Column, describeColumns, hasRepeats, isKey } from "./describe-columns.ts";
 
 type Candidate = Column & {
   /** The heading without the form's question. */
@@ -34,23 +34,7 @@ export function listRanks(needed: readonly ProgramColumn[]): readonly string[] {
 export function findRankingGrid(table: Cells, chosen: ColumnChoice): Ranking | undefined {
   const columns = describeColumns(table).filter(({ name }) => name !== chosen.ballots);
   const grid = findGrid(columns.map(withoutPlaceholders));
-  if (grid === undefined) return undefined;
-
-  const names = grid.map(({ name }) => name);
-  const others = columns.filter(({ name }) => !names.includes(name));
-  const missing = others.find(({ name }) => fillsGaps(table, names, name));
-  return { layout: "ranks", columns: table.columns.filter((name) => names.includes(name) || name === missing?.name) };
-}
-
-/** Whether ballots skip ranks in a grid, and another column has exactly those. Then it's a candidate too. */
-function fillsGaps({ columns, rows }: Cells, grid: readonly string[], other: string): boolean {
-  const isComplete = (names: readonly string[]): boolean =>
-    rows.every(({ cells }) => {
-      const marked = names.map((name) => cells[columns.indexOf(name)]?.trim() ?? "");
-      const ranks = marked.filter((cell) => cell !== "" && !isPlaceholder(cell)).map(parseRankCell);
-      return ranks.every((_, index) => ranks.includes(index + 1));
-    });
-  return isComplete([...grid, other]) && !isComplete(grid);
+  return grid && { layout: "ranks", columns: grid.map(({ name }) => name) };
 }
 
 /**
@@ -178,7 +162,7 @@ function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefi
   // Whatever its heading, a column of ranks is no ID: ranks repeat, or are words, and stay small.
   const isRanked = (column: Column): boolean =>
     hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column]));
-  const isId = (column: Column): boolean => isLabel(column) && !isRanked(column);
+  const isId = (column: Column): boolean => isKey(column) && !isRanked(column);
   const named = all.filter((column) => !isId(column) && !NOT_A_CANDIDATE.test(column.heading));
   // Most voters may have passed over a candidate.
   const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;

@@ -116,7 +116,7 @@ export function ColumnRow({
 function getLikelyRole({ couldBe, role }: Unused, { roles, open }: ShownMapping["view"]): string | undefined {
   const lastChoice = roles.findLast((one) => /^\d+$/.test(one));
   const missingName = open.find(({ isOptional, holds }) => !isOptional && holds === "name")?.name;
-  return { weight: role, filter: missingName, voter: "unique", choice: lastChoice }[couldBe];
+  return { weight: role, account: role, filter: missingName, voter: "unique", choice: lastChoice }[couldBe];
 }
 
 function describeUse({ couldBe }: Unused): string {
@@ -127,6 +127,8 @@ function describeUse({ couldBe }: Unused): string {
       return "Does this decide which rows count, or whether money goes in or out? Then filter by it.";
     case "voter":
       return "Does this say who voted? Without such a column, a second vote counts too.";
+    case "account":
+      return "Are these the addresses that get paid?";
     case "choice":
       return "This names candidates. Is it one of the choices?";
   }
