@@ -161,5 +161,5 @@ test("a layout that can't be read is refused with its cause, and several offices
 test("unused addresses are asked about where a program could pay them, and repeated voters in any count", async () => {
   const [a, b] = ["a", "b"].map((digit) => `0x${digit.repeat(40)}`);
   assert.deepEqual(await ask("reward-root", `account,amount,An/${a},5,${b}`), ["unused:An:account:beneficiary"]);
-  assert.deepEqual(await ask("stv@1.1", "Wer,Choice 1/a@x.org,Ada/a@x.org,Bo"), ["unused:Wer:voter"]);
+  assert.deepEqual(await ask("stv@1.1", "Wer,Choice 1/a@x.org,Ada/a@x.org,Bo", { header: 1 }), ["unused:Wer:voter"]);
 });

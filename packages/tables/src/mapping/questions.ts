@@ -59,11 +59,11 @@ export function classifyColumn(table: Cells, column: string, isCount: boolean): 
   // A date that only some rows have, such as that of a refund, sets them apart.
   const hasBlanks = filled.length < all.length;
   if (sample.shape === "date" || sample.cells.every(isTimestamp)) return hasBlanks ? "filter" : undefined;
-  if (values.length === 1 && !hasBlanks) return undefined;
 
   const share = (shape: Shape): number =>
     sample.cells.filter((cell) => classifyCell(cell) === shape).length / sample.cells.length;
   if (share("address") >= 0.5) return isCount ? "voter" : undefined;
+  if (values.length === 1 && !hasBlanks) return undefined;
 
   const isRepeated = values.length < filled.length;
   const areLoneWords = values.length <= MAX_LONE_WORDS && values.every((value) => !/\s/.test(value));

@@ -3,7 +3,7 @@ import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
 import type { Ranking } from "../../mapping/types.ts";
 import type { Cells } from "../../read-table.ts";
-import { isChoiceWord, isPlaceholder, parseRank, splitWords } from "../cells/cell-shapes.ts";
+import { isCertainRank, isPlaceholder, parseRank } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
 import { type Column, describeColumns, hasRepeats, isKey } from "./describe-columns.ts";
@@ -30,11 +30,31 @@ export function listRanks(needed: readonly ProgramColumn[]): readonly string[] {
   return Array.from({ length }, (_, n) => String(n + 1));
 }
 
-/** @throws TableProblem if the table has several grids. */
+/**
+ * Finds a grid by its cells, where the candidates aren't known.
+ *
+ * @throws TableProblem if the table has several.
+ */
 export function findRankingGrid(table: Cells, chosen: ColumnChoice): Ranking | undefined {
-  const columns = describeColumns(table).filter(({ name }) => name !== chosen.ballots);
-  const grid = findGrid(columns.map(withoutPlaceholders));
-  return grid && { layout: "ranks", columns: grid.map(({ name }) => name) };
+  const all = describeColumns(table).filter(({ name, heading }) => name !== chosen.ballots && heading !== "");
+  if (all.map(toCandidate).some(({ label }) => isCertainRank(label, 1))) return undefined;
+
+  // Whatever its heading, a column whose ranks repeat is no ID.
+  const ranked = all.map(toCandidate).filter((column) => {
+    const ranks = column.cells.filter((cell) => !isPlaceholder(cell)).map((cell) => parseRankCell(cell) ?? Number.NaN);
+    const isOther = NOT_A_CANDIDATE.test(column.heading) || (isKey(column) && !hasRepeats(column));
+    return !isOther && column.shape !== "date" && ranks.filter((rank) => rank <= all.length).length >= ranks.length / 2;
+  });
+
+  const isAsked = (question: string): boolean => ranked.filter((one) => one.question === question).length > 1;
+  const [question, other] = [...new Set(ranked.map((one) => one.question))].filter((one) => one !== "" && isAsked(one));
+  if (other !== undefined)
+    throw new TableProblem(
+      `it has ranks for "${question}" and "${other}"; keep the columns of one question, and delete the others`,
+    );
+
+  const grid = ranked.filter((one) => (question === undefined ? one.cells.length > 0 : one.question === question));
+  return grid.length < 2 ? undefined : { layout: "ranks", columns: grid.map(({ name }) => name) };
 }
 
 /**
@@ -104,89 +124,11 @@ export function parseRankCell(cell: string): number | undefined {
   return parseRank(/^\p{L}+$/u.test(cell) ? `${cell} choice` : cell);
 }
 
-/** Whether most cells are ranks, up to the number of candidates. */
-function hasRanks(columns: readonly Column[], maxRank: number): boolean {
-  const cells = columns.flatMap((column) => column.cells);
-  return cells.filter((cell) => (parseRankCell(cell) ?? Number.NaN) <= maxRank).length > cells.length / 2;
-}
-
-/** Whether most cells are ranks in words, which candidates can't be. */
-function hasWordedRanks(grid: readonly Column[]): boolean {
-  const cells = grid.flatMap((column) => column.cells);
-  const isWorded = (cell: string): boolean =>
-    splitWords(cell).every((word) => isChoiceWord(word) || parseRankCell(word) !== undefined) && /\p{L}/u.test(cell);
-  return cells.filter(isWorded).length > cells.length / 2;
-}
-
-function withoutPlaceholders(column: Column): Column {
-  return { ...column, cells: column.cells.filter((cell) => !isPlaceholder(cell)) };
-}
-
-function toCandidate(column: Column): Candidate {
-  return { ...column, ...splitQuestion(column.heading) };
-}
-
 /** Splits a form's heading. The question is empty if it has none. */
-function splitQuestion(heading: string): Pick<Candidate, "question" | "label"> {
-  const [, ...groups] = QUESTION_AND_LABEL.exec(heading) ?? [];
-  const [question = "", label = heading] = groups.filter((group) => group !== undefined);
-  return { question, label: label.trim() };
-}
-
-function findGrid(columns: readonly Column[]): readonly Candidate[] | undefined {
-  const all = columns.filter(({ heading }) => heading !== "").map(toCandidate);
-  const grid = findFormGrid(all) ?? findPlainGrid(all);
-  if (grid === undefined) return undefined;
-
-  const others = all.filter((column) => !grid.some(({ name }) => name === column.name));
-  const hasOwnFirstChoices = others.some(({ heading }) => parseRank(heading) === 1);
-  const hasRankHeadings = grid.every(isRankHeading) && !hasWordedRanks(grid);
-  return hasOwnFirstChoices || hasRankHeadings ? undefined : grid;
-}
-
-/** Finds the columns of one question. */
-function findFormGrid(all: readonly Candidate[]): readonly Candidate[] | undefined {
-  const questions = new Set(all.map(({ question }) => question).filter(Boolean));
-  const grids = [...questions]
-    .map((question) => all.filter((column) => column.question === question))
-    .filter((grid) => grid.length > 1 && hasRanks(grid, grid.length) && !grid.every(isRankLabel));
-  const hasOwnFirstChoices = all.some((column) => parseRank(column.heading) === 1 && !hasRanks([column], all.length));
-  if (grids.length < 2 || hasOwnFirstChoices) return grids[0];
-
-  const names = grids.map(([column]) => `"${column?.question}"`).join(" and ");
-  throw new TableProblem(`it has ranks for ${names}; keep the columns of one question, and delete the others`);
-}
-
-/** Finds columns whose headings are only the candidates' names. */
-function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefined {
-  // Whatever its heading, a column of ranks is no ID: ranks repeat, or are words, and stay small.
-  const isRanked = (column: Column): boolean =>
-    hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column]));
-  const isId = (column: Column): boolean => isKey(column) && !isRanked(column);
-  const named = all.filter((column) => !isId(column) && !NOT_A_CANDIDATE.test(column.heading));
-  // Most voters may have passed over a candidate.
-  const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;
-  const grid = named.filter(({ cells, shape }) => shape !== "date" && cells.some(isRank));
-  if (!hasRanks(grid, named.length)) return undefined;
-
-  // Columns that share a question are its grid, or none at all.
-  const questions = grid.map(({ question }) => question).filter(Boolean);
-  if (grid.length < 2 || new Set(questions).size < questions.length) return undefined;
-  return grid.map((column) => ({ ...column, question: "", label: column.heading }));
-}
-
-/** Whether a form's label is a rank, such as `1st choice`. A bare number may be a candidate. */
-function isRankLabel({ label }: Candidate): boolean {
-  return parseRank(label) !== undefined && /\D/.test(label);
-}
-
-/** Whether a heading's number is its rank, as in `Board choice 1` but not in `Rank design 1`. */
-function isRankHeading({ question, label }: Candidate): boolean {
-  if (question !== "" || parseRank(label) === undefined) return false;
-
-  const words = label.toLowerCase().match(/\p{L}+|\d+(?:st|nd|rd|th)?/gu) ?? [];
-  const at = words.findIndex((word) => /^\d+$/.test(word));
-  return at < 1 || [words[at - 1], words[at + 1]].some((word = "") => isChoiceWord(word));
+function toCandidate(column: Column): Candidate {
+  const [, ...groups] = QUESTION_AND_LABEL.exec(column.heading) ?? [];
+  const [question = "", label = column.heading] = groups.filter((group) => group !== undefined);
+  return { ...column, question, label: label.trim() };
 }
 
 /** Lists a ballot's candidates in order. A rank that it skips is ignored, as an empty choice is. */
