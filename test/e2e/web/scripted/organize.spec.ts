@@ -237,7 +237,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   ]);
   await look(reader.page, "count-chart");
 
-  const compareTable = async (text: string): Promise<void> => {
+  const compareTable = async (text: string | Buffer): Promise<void> => {
     await reader.press("Change the comparison");
     await reader.drop(text);
     await reader.press("Compare");
@@ -247,7 +247,13 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await look(reader.page, "count-own-copy");
   await compareTable(votes.replace("Preview", "Normal"));
   await expectVerdict(reader, "bad", "Your table doesn't yield the job's data.");
-  await compareTable(votes);
+  await compareTable(Buffer.from(votes.replace("Voter 1,", "Hélène,"), "latin1"));
+  await expectVerdict(reader, "info", "Your table isn't UTF-8");
+  await reader.press("Change the comparison");
+  await reader.page.getByRole("button", { name: "Which spelling is right?" }).click();
+  await reader.page.getByRole("option", { name: "Hélène" }).click();
+  await look(reader.page, "count-encoding");
+  await reader.press("Compare");
   await expectVerdict(reader, "good", "Your table yields the job's data.");
   await expect(certificate.getByText(/Preview.*12|12.*Preview/)).toBeVisible();
   await look(reader.page, "count-with-table");

@@ -20,7 +20,7 @@ export async function openPhone(visit: Visit, options: VisitorOptions = {}) {
     button,
     press,
     verdict: page.getByRole("region", { name: "Verdict" }),
-    drop: (text: string, name = "election.csv") =>
+    drop: (text: string | Buffer, name = "election.csv") =>
       page
         .locator("input[type=file]")
         .first()
