@@ -397,7 +397,7 @@ test("a final total is green if it's announced or evident, and adds up in the re
     ["Total,105", silent, silent, ["tableRows", ""]],
     ["Total,105", silent, stated, ["tableRows", ""]],
     ["Everyone,105", silent, stated, ["tableRows", "tableRows"]],
-    [",105", silent, silent, ["tableRows", "tableRows"]],
+    [",105", silent, stated, ["tableRows", "tableRows"]],
     ["Grand total,99", stated, stated, ["", "tableRows"]],
     ["Subtotal,7\nTotal,105", stated, stated, ["tableRows", "tableRows"]],
     ["Subtotal,7\nTotal,105", byLine, byLine, ["", "tableRows"]],
