@@ -45,7 +45,10 @@ const MAX_LONE_WORDS = 3;
 /** Only spares a question where the cells can't tell. Any other heading gets it. */
 const NOTE_HEADING = /^(?:notes?|comments?)\b/i;
 
-/** Says from its cells what an unused column could be. Undefined if it can't matter, like a note. */
+/**
+ * Says from its cells what an unused column could be. Undefined if it can't matter, like a note. Jobs record that, and
+ * a check refuses one that called a column harmless, so a stricter rule would refuse stored certificates.
+ */
 export function classifyColumn(table: Cells, column: string, isCount: boolean): ColumnUse | undefined {
   const all = listCells(table, column);
   const filled = all.filter((cell) => cell !== "");
