@@ -66,6 +66,14 @@ async function runJson(args: readonly string[]): Promise<unknown> {
   return JSON.parse(printed);
 }
 
+/** What has to be said differently today, by the file that has it. Hashes, verdicts and data stay as they were. */
+const REWORDED: readonly (readonly [files: string, before: string | RegExp, now: string])[] = [
+  ["commands.txt", "job rules totals ", "job rules totals@1.2 "],
+  ["work/gifts.mapping.json", '"skip":["Failed","Refunded"]}', '"skip":["Failed","Refunded"],"public":true}'],
+  ["expected/*.json", "there are plain letters only", "every letter is valid UTF-8"],
+  ["expected/stv-certificate.json", /(?<="text": ?")seats=1/g, "winners=1"],
+];
+
 /** Runs the commands of a sample, and compares their output with the release's. */
 async function assertPrinted(t: TestContext, folder: string, commandCount: number): Promise<void> {
   // Their market is gone, and something else may have its ports by now.
@@ -82,6 +90,10 @@ async function assertPrinted(t: TestContext, folder: string, commandCount: numbe
   const withUrls = ["*/config.json", "*/markets/*/*.json", "*/domain/domain.json", "expected/*.json"];
   for (const file of globSync(withUrls, { cwd: folder, exclude: ["expected/*-audit.json"] }))
     writeFileSync(join(folder, file), redirect(file));
+
+  for (const [files, before, now] of REWORDED)
+    for (const file of globSync(files, { cwd: folder }))
+      writeFileSync(join(folder, file), read(folder, file).replaceAll(before, now));
 
   // The commands have relative paths.
   const cwd = process.cwd();

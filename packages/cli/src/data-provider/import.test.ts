@@ -431,12 +431,12 @@ test("an answer about the decimal mark is asked again for a file that was saved 
   assert.match(await take({ yes: true }), /2 unchanged/);
 });
 
-test("a row that could be a total gets a warning in a script, and a question in a terminal", async (t) => {
+test("a row that could be a total stops a script, and gets a question in a terminal", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);
   writeFileSync(file, "Employee ID,Name,Annual Salary\n1,Ada,40000\n2,Ben,35000\n4,***,75000\n7,Dev,50000\n");
-  assert.match(await take({ yes: true }), /4 added/);
-  assert.match(printed.logged, /line 4 could be data or a total/);
+  await assert.rejects(take({ yes: true }), /Is line 4 a total, or data\? .*--keep-lines 4/);
+  assert.match(await take({ yes: true, keepLines: ["4"] }), /4 added/);
 
   lines.push("2", "", "y");
   assert.match(await take(), /4 unchanged/);
