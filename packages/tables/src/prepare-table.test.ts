@@ -346,6 +346,7 @@ describe("exactly the rows that sum up others are in doubt, and either answer wo
     "a sum with last year's below it": ["totals", `${rows}?Kassenbestand,42|?Vorjahr,38|`],
     "net, tax and gross": ["totals", `${rows}?Net,42|?VAT,7.98|?Gross,49.98|`],
     "a sum without a label": ["totals", "group,amount|Ada,10|Bela,20|?,30|"],
+    "a sum of durations": ["totals", "group,amount|Ada,7:30|Bela,8:15|?Kaikki,15:45|"],
     "a sum of two": ["totals", "group,amount|Ada,10|Bela,25|?Jumla,35|"],
     "a sum above its rows": ["totals", "group,amount|?Club,42|Ada,10|Bela,25|Dev,7|"],
     "groups below their rows": ["totals", "group,amount|Ada,10|Bela,25|?Youth,35|Dev,7|Emi,9|?Seniors,16|"],

@@ -48,6 +48,7 @@ export function expectTable(program: TableProgram, settings: Readonly<Record<str
     columns: columns.map(({ name }) => name),
     shape: isBallots ? "ballots" : otherShape,
     isLenient: true,
+    addsDurations: program.name === "totals" && Number(program.version) >= 1.3,
     hasNoTotals: settings["total-line"] === "data",
     ...(takesCandidates(program) && { isByVoters: true }),
   };

@@ -44,6 +44,8 @@ export type Expected = {
    * BLT file.
    */
   readonly isByVoters?: boolean | undefined;
+  /** Cells such as `7:30` are amounts, and so may have totals. */
+  readonly addsDurations?: boolean | undefined;
   /** No line is a total, whatever its label. */
   readonly hasNoTotals?: boolean | undefined;
   /** Asterisks mark totals. Default: only between vertical bars, as in SAP's lists. */

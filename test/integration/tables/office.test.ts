@@ -79,7 +79,7 @@ it("a draw stops at numbers that may be tickets, and a note stops nothing", asyn
   const outcome = await preview("draw", "name,points\nAda,50\nBen,1\n", DRAW);
   assert.match("refusal" in outcome ? outcome.refusal : "", /"points" isn't used, but has numbers/);
   assert.match(
-    getSummary(await preview("draw", "name,why\nAda,came late\nBen,will pay soon\n", DRAW)),
+    getSummary(await preview("draw", "name,why\nAda,came late\nBen,will pay at the door\n", DRAW)),
     /column "why" not used/,
   );
 });

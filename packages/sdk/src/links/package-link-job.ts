@@ -79,9 +79,13 @@ async function prepare(
     return { file: TABLE, original, options, input, hasOtherEncoding };
   }
 
+  const encodings = doubts.find(({ option }) => option === "encoding")?.readings ?? [];
+  const offered = encodings.map(({ value, meaning }) => `${value} (${meaning})`).join(", ");
+  const advice = offered === "" ? "Correct the table." : `Pass one of these as table.encoding: ${offered}.`;
+
   const questions = doubts.map(({ question }) => question).join(" ");
   throw new FatalError(
     "TABLE_UNREADABLE",
-    `The link doesn't settle how to read this table. ${questions} Nothing was locked or paid. Correct the table.`,
+    `The link doesn't settle how to read this table. ${questions} Nothing was locked or paid. ${advice}`,
   );
 }

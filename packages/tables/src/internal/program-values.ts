@@ -13,6 +13,7 @@ import { createEvidence, type Notation } from "./columns/evidence.ts";
 import { requireComparable, type UsedColumn } from "./columns/require-comparable.ts";
 import { TableProblem } from "./formats/split-csv.ts";
 import { type Numbers, readsAs, writeFor } from "./program-numbers.ts";
+import { DURATION } from "./rows/sums.ts";
 
 /** The cells of the used columns, column by column: an array for each row would take far more memory. */
 export type Values = {
@@ -32,7 +33,6 @@ const MARKS = new Map<string, DecimalMark>([
 /** Rows to sample for dates. */
 const SAMPLE = 200;
 const ROWS_PER_PIECE = 4_096;
-const DURATION = /^[-−+]?\d+(?::\d\d){1,2}$/;
 
 /**
  * Reads the values that a program gets.

@@ -1,7 +1,7 @@
 // A table's last line, if it's a total. A mapping that states one spares the table reader its guess.
 import { isNumberCell } from "../internal/cells/cell-shapes.ts";
 import { type RawRow, TableProblem } from "../internal/formats/split-csv.ts";
-import { createSums } from "../internal/rows/sums.ts";
+import { createSums, withSeconds } from "../internal/rows/sums.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
 import type { Cells } from "../read-table.ts";
 import { listRoles, respell } from "./roles.ts";
@@ -32,7 +32,7 @@ export function findFinalTotal(cells: Cells, mapping: TableMapping): FinalTotal 
   if (!isLeftOut && !(isInDoubt && mapping.endsWithTotal)) return undefined;
 
   const isDetected = isLeftOut && leftOut.at(-1)?.why === LEFT_OUT_REASONS.total;
-  const used = pickUsedCells(row, cells.columns, mapping);
+  const used = withSeconds(pickUsedCells(row, cells.columns, mapping));
   const addends = countAddends(cells, used);
 
   // A count or a draw uses no numbers, so its total is in another column.
@@ -52,7 +52,7 @@ function pickUsedCells(row: RawRow, columns: readonly string[], mapping: TableMa
 /** How many rows add up to a total's numbers. 0 unless all of them are sums. */
 function countAddends({ columns, rows }: Cells, total: RawRow): number {
   const sums = createSums(columns.length);
-  for (const row of rows) if (row.line < total.line) sums.add(row);
+  for (const row of rows) if (row.line < total.line) sums.add(withSeconds(row));
 
   const { addends, isExact } = sums.compare(total);
   return isExact ? addends : 0;

@@ -40,10 +40,10 @@ export type OtherText = { readonly text: string; readonly count: number; readonl
 export type SharedId = { readonly text: string; readonly count: number; readonly rows: number };
 
 const MAX_CATEGORIES = 12;
-/** Up to so many single words may be statuses, even if none repeats. */
-const MAX_LONE_WORDS = 3;
+/** Up to so many short texts may be statuses, even if none repeats. */
+const MAX_LONE_VALUES = 3;
 /** Only spares a question where the cells can't tell. Any other heading gets it. */
-const NOTE_HEADING = /^(?:notes?|comments?)\b/i;
+const NOTE_HEADING = /\b(?:note|comment|remark|memo|bemerkung|kommentar|notiz)/i;
 
 /**
  * Says from its cells what an unused column could be. Undefined if it can't matter, like a note. Jobs record that, and
@@ -69,11 +69,15 @@ export function classifyColumn(table: Cells, column: string, isCount: boolean): 
   if (values.length === 1 && !hasBlanks) return undefined;
 
   const isRepeated = values.length < filled.length;
-  const areLoneWords = values.length <= MAX_LONE_WORDS && values.every((value) => !/\s/.test(value));
-  const isFew = values.length <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length));
-  if (isRepeated ? isFew : areLoneWords && !NOTE_HEADING.test(column)) return "filter";
+  if (isRepeated && values.length <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length))) return "filter";
+  if (NOTE_HEADING.test(column)) return undefined;
 
-  return isCount && share("other") < 0.5 && 2 * filled.length > all.length ? "voter" : undefined;
+  const areShort = sample.cells.every((cell) => cell.split(/\s+/).length <= 3);
+  if (values.length <= MAX_LONE_VALUES && areShort) return "filter";
+
+  // An ID such as `#1042` doesn't look like a name, but nearly every row has one.
+  const hasIds = share("other") < 0.5 ? 2 * filled.length > all.length : filled.length > 0.9 * all.length && areShort;
+  return isCount && hasIds ? "voter" : undefined;
 }
 
 /** A day with a time, in a notation that may be unknown. */

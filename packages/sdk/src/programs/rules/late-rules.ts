@@ -19,7 +19,7 @@ export function listReverts(choices: TableChoices, toLink: Revert | undefined): 
   return reverts;
 }
 
-/** Takes back what a job only adds to its link. A rule that it drops or changes stays, and so doesn't match. */
+/** Takes back what a job adds to its link, or another encoding. Any other rule that it drops or changes stays, and so doesn't match. */
 export function revertToLink(linked: TableChoices, newColumns: readonly NewColumn[] | undefined): Revert {
   const isKnown = (name: string): boolean =>
     linked.ignore?.includes(name) === true || newColumns?.some(({ column }) => column === name) === true;
@@ -28,6 +28,7 @@ export function revertToLink(linked: TableChoices, newColumns: readonly NewColum
     const dropped = listAddedRules(linked, choices);
     return {
       ...choices,
+      ...(choices.encoding !== undefined && linked.encoding !== undefined && { encoding: linked.encoding }),
       ...(dropped.spellings.length === 0 && { spellings: linked.spellings }),
       ...(dropped.exemptIds.length === 0 && { exemptIds: linked.exemptIds }),
       ...(newColumns !== undefined && (choices.ignore ?? []).every(isKnown) && { ignore: linked.ignore ?? [] }),

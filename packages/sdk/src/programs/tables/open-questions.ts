@@ -49,7 +49,7 @@ export function requireAnswered(
 
   throw new FatalError(
     "USAGE_PROGRAM",
-    `${file} can be read in more than one way, so nothing ran and nothing was paid.\n` +
+    `${file} can be read in more than one way, so this call ran nothing and paid nothing.\n` +
       `${lines.map((line) => `  - ${line}\n`).join("")}Check this mapping, correct it, and ${advice}:\n${mapping}`,
     { details: { file, mapping } },
   );

@@ -51,6 +51,8 @@ export type RecordedTable = {
   readonly sharedId?: { readonly count: number; readonly rows: number } | undefined;
   /** How many rows have an exempt ID. */
   readonly exemptRows?: number | undefined;
+  /** Its stated encoding may have turned a candidate's name on some ballot into other text. */
+  readonly hasGarbledNames?: true | undefined;
 };
 
 /** An unused column that a link didn't announce. Without `couldBe`, it can't matter. */
@@ -150,6 +152,7 @@ const recordSchema = z.strictObject({
       idleRules: texts.optional(),
       sharedId: z.strictObject({ count, rows: count }).optional(),
       exemptRows: count.optional(),
+      hasGarbledNames: z.literal(true).optional(),
     }),
   ),
 });
@@ -281,9 +284,9 @@ export function serializeRecord(record: TableRecord): string {
 function needsFourthVersion({ options, tables }: TableRecord): boolean {
   const hasRule = ({ spellings, exemptIds, ranking }: TableChoices): boolean =>
     (spellings ?? exemptIds ?? ranking?.separator) !== undefined;
-  return (
-    hasRule(options) || tables.some(({ choices, newColumns, sharedId }) => hasRule(choices) || newColumns || sharedId)
-  );
+  const hasMember = ({ choices, newColumns, sharedId, hasGarbledNames }: RecordedTable): boolean =>
+    hasRule(choices) || (newColumns ?? sharedId ?? hasGarbledNames) !== undefined;
+  return hasRule(options) || tables.some(hasMember);
 }
 
 function mapChoices({ options, tables }: TableRecord, map: (choices: TableChoices) => TableChoices): TableRecord {

@@ -1,7 +1,7 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
 import { canonicalJson, equalBytes } from "@quorate/core/internal";
-import { nameKey, nativeFormat, type Program } from "@quorate/programs";
+import { nameKey, nativeFormat, type Program, takesCandidates } from "@quorate/programs";
 import {
   type Cells,
   COPY_FORMAT,
@@ -64,25 +64,34 @@ export async function rereadOriginal(
   if (list !== undefined) return { ...list, original };
 
   const read = await reread(table, original, claimed);
-  const isStated = read === undefined && encoding !== undefined && (await lacksEncoding(original, claimed));
-  return isStated ? await reread(table, original, claimed, encoding) : read;
+  if (read !== undefined || encoding === undefined) return read;
+
+  const isOpen = await lacksEncoding(table, original, claimed);
+  return isOpen ? await reread(table, original, claimed, encoding) : undefined;
 }
 
 /** Whether the reader has yet to state an original's encoding. A mistyped name states none. */
 export async function needsEncoding(
+  table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
   stated: string | undefined,
 ): Promise<boolean> {
   const opened = stated === undefined ? undefined : await openText(() => [], stated).catch(() => undefined);
-  return opened === undefined && (await lacksEncoding(original, claimed));
+  return opened === undefined && (await lacksEncoding(table, original, claimed));
 }
 
 /** Whether only the reader can say how an original is encoded. A stored job doesn't record one that was detected. */
-async function lacksEncoding(original: Uint8Array, claimed: RecordedTable | undefined): Promise<boolean> {
+async function lacksEncoding(
+  { program, settings }: JobTable,
+  original: Uint8Array,
+  claimed: RecordedTable | undefined,
+): Promise<boolean> {
   const doubt = await findEncodingDoubt(original);
   const recorded = claimed?.choices.encoding;
-  return doubt !== undefined && (recorded === undefined || !canAnswer(doubt, recorded));
+  // A stored count found its candidates' names in any encoding, whichever it records.
+  const mayDiffer = takesCandidates(program) && /\P{ASCII}/u.test(settings.candidates ?? "");
+  return doubt !== undefined && (recorded === undefined || mayDiffer || !canAnswer(doubt, recorded));
 }
 
 /** Reads the list that a draw got, as if that were its original. */

@@ -1,5 +1,5 @@
 // Decides what a job says about its tables. Providers read it, so it has no private value, and no hash of one.
-import { normalizeName } from "@quorate/programs/internal";
+import { normalizeName, splitNames } from "@quorate/programs/internal";
 import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import {
@@ -54,7 +54,17 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
     stale: stale.length === 0 ? undefined : stale,
     newColumns: options.newColumns,
     ...describeBallots(input),
+    hasGarbledNames: (choices.encoding !== undefined && hasGarbledNames(input, options)) || undefined,
   };
+}
+
+/** Whether a ballot's other text is an announced name or spelling, but for its letters beyond ASCII. */
+function hasGarbledNames({ ballots, mapping }: PreparedFile["input"], { settings }: PrepareOptions): boolean {
+  const listSkeletons = (texts: readonly string[]): readonly string[] =>
+    texts.filter((text) => /\P{ASCII}/u.test(text)).map((text) => text.replace(/\P{ASCII}|\s/gu, "").toLowerCase());
+
+  const known = listSkeletons([...splitNames(settings?.candidates), ...Object.values(mapping.spellings ?? {}).flat()]);
+  return listSkeletons(ballots?.otherTexts.map(({ text }) => text) ?? []).some((text) => known.includes(text));
 }
 
 function describeBallots({

@@ -211,6 +211,31 @@ describe("an encoding that wasn't announced", () => {
     assert.match(verdict, /\(the file's text encoding is "windows-1251"\)$/);
   });
 
+  test("is named if it takes only some of them, or is UTF-8 for a file that isn't", async () => {
+    const mixed = Buffer.concat([Buffer.from(`${VOTES}d,Zoé,\n`), latin1("e,Zoé,\n")]);
+    for (const [table, encoding] of [
+      [mixed, "windows-1252"],
+      [mixed, "utf-8"],
+      [votes, "utf-8"],
+    ] as const) {
+      const { verdict } = await run(LINK, table, { ...add({ confirmed: ["ZoÃ©", "Zo\ufffd"] }), encoding });
+      assert.match(verdict, /text encoding/);
+    }
+  });
+
+  test("is named if it replaces the link's", async () => {
+    const { verdict } = await run(announce({ encoding: "macintosh" }), votes, { encoding: "windows-1252" });
+    assert.match(verdict, /text encoding is "windows-1252"/);
+  });
+
+  test("stays green beside a write-in with an accent", async () => {
+    const table = latin1(`${VOTES}d,Zoé,\ne,Jérôme,\n`);
+    assert.equal(
+      (await run(LINK, table, { ...add({ confirmed: ["Jérôme"] }), encoding: "windows-1252" })).verdict,
+      "green",
+    );
+  });
+
   test("is named if it could hide a value that a filter keeps", async () => {
     const link = announce({ where: { Notes: { keep: ["Ja", "Gültig"], public: true } }, ignore: [] });
     const table = latin1("ID,First,Notes\na,Ada,Ja\nb,Bo,Gültig\n");

@@ -6,6 +6,7 @@ import { describeNewColumn } from "../../programs/tables/follow-link.ts";
 import { countSecondVotes } from "../../programs/tables/left-out.ts";
 import type { RecordedTable, TableChoices } from "../../programs/tables/record.ts";
 import type { JobTable, RereadTable } from "../../programs/tables/reread.ts";
+import { recordTable } from "../../programs/tables/write-record.ts";
 import type { Caveat, LateRule } from "../findings.ts";
 
 /** A job's table, what the job says of it, and its original if that's at hand. */
@@ -49,8 +50,12 @@ function* listLateRules(claims: Claims, announced: TableChoices): Generator<Late
   for (const spelling of spellings) if (!isIdle(spelling.text)) yield { code: "spelling", ...spelling };
   for (const text of exemptIds) if (!isIdle(text)) yield { code: "exemptId", text };
 
+  if (encoding !== undefined && encoding !== (announced.encoding ?? encoding)) yield { code: "encoding", encoding };
+
   const isLate = encoding !== undefined && announced.encoding === undefined && !stale.includes("encoding");
-  if (isLate && !/^utf-?8$/i.test(encoding) && couldEncodingSteer(claims)) yield { code: "encoding", encoding };
+  // Only ballots are read leniently, so any other file is UTF-8 if it says so.
+  const isProven = !takesCandidates(claims.table.program) && /^utf-?8$/i.test(encoding ?? "");
+  if (isLate && !isProven && couldEncodingSteer(claims)) yield { code: "encoding", encoding };
 }
 
 /** A text can be both a spelling and an ID. It's only idle if it's listed for each. */
@@ -81,6 +86,8 @@ function couldEncodingSteer(claims: Claims): boolean {
 }
 
 function couldMisreadBallots({ table, claimed, read }: Claims): boolean {
+  if (claimed.hasGarbledNames || (read !== undefined && recordTable(read).hasGarbledNames)) return true;
+
   const { choices } = claimed;
   const isIdle = createIdleTest(claimed);
   const isUnmatched = (text: string): boolean => !isAscii(text) && isIdle(text);

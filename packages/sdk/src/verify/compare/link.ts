@@ -122,7 +122,7 @@ function listDifferingTopics(announcement: LinkAnnouncement, job: IdentifiedJob)
   const linked = toChoices(announcement, []);
   const { choices, newColumns } = readChoices(job);
   const announced = spell(linked);
-  const encoding = linked.encoding && choices.encoding;
+  const encoding = linked.encoding && choices.encoding && linked.encoding;
   const given = spell({ ...revertToLink(linked, newColumns)(choices), encoding });
 
   const names = Object.keys({ ...announced, ...given });

@@ -146,7 +146,7 @@ async function compareTable(
   if (original !== undefined && verified === undefined && !isSentAsItIs) {
     if (published === undefined) return refused({ code: "tableUntrue" });
     if (isOwnCopy) return incomparable({ code: "ownCopy" });
-    if (await needsEncoding(published, claimed, encoding)) return incomparable({ code: "tableEncoding" });
+    if (await needsEncoding(table, published, claimed, encoding)) return incomparable({ code: "tableEncoding" });
     return refused({ code: claimed === undefined ? "tableUnrecorded" : "otherTable" });
   }
 

@@ -9,6 +9,8 @@ import { hiddenDoubt } from "./line-doubts.ts";
 
 /** How far down a heading is looked for. */
 export const MAX_TITLE_LINES = 10;
+/** A list of 100 names fits. Comparing a longer text can take minutes, and any voter can write one. */
+const MAX_CELL_LENGTH = 5_000;
 /** Columns that Qualtrics fills in, and no voter. */
 const QUALTRICS_COLUMN = /^(?:StartDate|RecordedDate|ResponseId)$/;
 
@@ -97,7 +99,8 @@ export function createBallotBody(
     if (line <= headerLine || isSkipped) return [];
 
     if (isHidden) hiddenLines.push(line);
-    return [fitWidth(row)];
+    const isLong = row.cells.some(({ length }) => length > MAX_CELL_LENGTH);
+    return [fitWidth(isLong ? { ...row, cells: row.cells.map((cell) => cell.slice(0, MAX_CELL_LENGTH)) } : row)];
   };
 
   return {

@@ -5,6 +5,7 @@ import { type Layout, lineAfter } from "./heading.ts";
 import { type DoubtfulLine, hiddenDoubt, showRow, toLineDoubts } from "./line-doubts.ts";
 import { createRowClassifier, type Role, type TotalSigns, type Verdict } from "./row-classifier.ts";
 import { createSummaryFinder } from "./summary-rows.ts";
+import { withSeconds } from "./sums.ts";
 import { createTotalGuesses } from "./total-guesses.ts";
 
 const MAX_ASIDES = 1_000;
@@ -44,6 +45,7 @@ export function createBody(
   const both = [...keep].find((line) => skip.has(line));
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
   const judge = createRowClassifier(names, expected);
+  const toNumbers = expected?.addsDurations ? withSeconds : (row: RawRow): RawRow => row;
   const summaries = createSummaryFinder();
   const guesses = createTotalGuesses();
   const mayRepeatHeading = headerLine > 0 && countFilledCells(names) > 1;
@@ -61,7 +63,7 @@ export function createBody(
 
   function accept(row: RawRow): void {
     if (!isTentative) checkWidth(row);
-    judge.accept(row);
+    judge.accept(toNumbers(row));
     if (row.isHidden) hiddenLines.push(row.line);
     kept.push(row);
   }
@@ -96,13 +98,13 @@ export function createBody(
     if (row.line === headerLine) return;
     const lead = leading.get(row.line);
     if (lead !== undefined) {
-      if (keep.has(row.line)) judge.count(row);
+      if (keep.has(row.line)) judge.count(toNumbers(row));
       settle(row, lead === "title" ? "title" : "title?");
     } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.hidden });
     else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.heading });
     else {
-      const verdict = judge.classify(row, isAfterGap);
-      if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
+      const verdict = judge.classify(toNumbers(row), isAfterGap);
+      if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(toNumbers(row), isAfterGap, row.cells);
       const isSkippedData = verdict[1] === "data" && skip.has(row.line);
       if (isSkippedData && verdict[2] === undefined) unexplained.push(row.line);
       seeRow(row, isSkippedData ? ["total?", "total?"] : verdict);
@@ -111,7 +113,7 @@ export function createBody(
 
   function seeRow(row: RawRow, verdict: Verdict): void {
     const [inside, atEnd] = verdict;
-    if (keep.has(row.line) || (inside === "data" && !skip.has(row.line))) judge.count(row);
+    if (keep.has(row.line) || (inside === "data" && !skip.has(row.line))) judge.count(toNumbers(row));
     if (atEnd === "data" || inside === "total" || held.length === MAX_HELD) release(0);
     held.push({ row, verdict });
     if (atEnd === "data" || inside === "total") release(0);

@@ -34,13 +34,13 @@ const YEAR = /^(?:year|jahr|année|año)\W*$/i;
  */
 export function createSummaryFinder(): {
   /** Call it for each row that reads like data by itself. */
-  see(row: RawRow, isAfterGap: boolean): void;
+  see(row: RawRow, isAfterGap: boolean, written: RawRow["cells"]): void;
   end(): readonly Pick<RawRow, "line" | "cells">[];
 } {
   let rows: Row[] = [];
   let cells = 0;
   return {
-    see(row, isAfterGap) {
+    see(row, isAfterGap, written) {
       cells += row.cells.length;
       if (cells > MAX_CELLS) {
         rows = [];
@@ -48,7 +48,7 @@ export function createSummaryFinder(): {
       }
       const numbers = row.cells.map((_, n) => parsePair(row, n));
       const labels = row.cells.map((cell) => cell.trim()).filter((cell) => cell !== "" && numberIn(cell) === undefined);
-      if (numbers.some(Boolean)) rows.push({ line: row.line, cells: row.cells, isAfterGap, numbers, labels });
+      if (numbers.some(Boolean)) rows.push({ line: row.line, cells: written, isAfterGap, numbers, labels });
     },
     end() {
       if (rows.length < 3) return [];

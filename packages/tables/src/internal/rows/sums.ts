@@ -1,6 +1,8 @@
 import { numberIn } from "../cells/numbers.ts";
 import type { RawRow } from "../formats/split-csv.ts";
 
+export const DURATION: RegExp = /^(?:([-−])|\+)?(\d+):(\d\d)(?::(\d\d))?$/;
+
 /** A number with a decimal point, and with a decimal comma: the mark may not be known yet. */
 type Pair = [point: number, comma: number];
 type Sum = { readonly pair: Pair; count: number };
@@ -62,6 +64,17 @@ export function parsePair({ cells, typed }: RawRow, n: number): Pair | undefined
   if (readings === undefined) return undefined;
   const point = Number(readings["."] ?? readings[","]);
   return [point, typed?.[n] === true ? point : Number(readings[","] ?? point)];
+}
+
+/** Writes a row's durations as seconds, so that they add up like any other number. */
+export function withSeconds(row: RawRow): RawRow {
+  const toSeconds = (cell: string): string => {
+    const [, sign, hours, minutes, seconds = 0] = DURATION.exec(cell.trim()) ?? [];
+    return hours === undefined
+      ? cell
+      : `${sign ? "-" : ""}${Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds)}`;
+  };
+  return row.cells.some((cell) => cell.includes(":")) ? { ...row, cells: row.cells.map(toSeconds) } : row;
 }
 
 /** Whether two sums differ by no more than floating-point error. */
