@@ -21,6 +21,7 @@ export {
   type OtherText,
   type Question,
   withConfirmed,
+  withDirection,
   withExemptId,
   withSpelling,
 } from "./mapping/questions.ts";

@@ -20,9 +20,8 @@ import type { UsedColumn } from "./internal/columns/require-comparable.ts";
 import { TableProblem } from "./internal/formats/split-csv.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
+import { describeReading } from "./mapping/describe-reading.ts";
 import { findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/final-total.ts";
-import { listFilteredRows } from "./mapping/left-out-rows.ts";
-import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
 import { listAssumptions, listGuesses, listUnstatedFilters } from "./mapping/questions.ts";
 import { listDeciding, requireDistinctFilters, respell } from "./mapping/roles.ts";
@@ -33,7 +32,6 @@ import { listMovedLines } from "./moved-lines.ts";
 import type { PreparedTable, PrepareOptions, TableProgram } from "./prepare-types.ts";
 import { isPlainCsv, isReadAlike } from "./program-table.ts";
 import type { Cells } from "./read-table.ts";
-import { createReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
 import { requireLineCount } from "./table-size.ts";
 import type { Expected } from "./types.ts";
@@ -72,6 +70,11 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
   const early = source.doubts.length > 0 ? source.doubts : source.rowDoubts;
   if (early.length > 0) return { choice: {}, doubts: early };
   if (rows.length === 0 && !takesCandidates(program)) throw unusable(options.name, "it has no lines of data");
+
+  const candidates = options.header === undefined ? listCandidates(program, options) : undefined;
+  const fits = mapping && listDeciding(respell(mapping, table.columns), []).some((one) => table.columns.includes(one));
+  const misplaced = candidates && !fits ? findHeadingDoubt(table, candidates) : undefined;
+  if (misplaced !== undefined) return { choice: {}, doubts: [misplaced] };
 
   try {
     const prepared = mapping ? applyMapping(table, program, mapping, options) : applyProposal(table, program, options);
@@ -126,9 +129,6 @@ function applyProposal(cells: Cells, program: TableProgram, options: PrepareOpti
   requireChoices(cells, given, needed, program, options.name);
 
   const candidates = listCandidates(program, options);
-  const misplaced = candidates && options.header === undefined ? findHeadingDoubt(cells, candidates) : undefined;
-  if (misplaced !== undefined) return { choice: {}, doubts: [misplaced] };
-
   const { mapping, doubt } = proposeMapping(cells, needed, given, readFilters(cells, options), candidates);
   if (doubt !== undefined) return { choice: mapping.columns, doubts: [doubt] };
 
@@ -137,7 +137,9 @@ function applyProposal(cells: Cells, program: TableProgram, options: PrepareOpti
 
   // A column that a setting names is sent, although no role has it.
   const ignore = mapping.ignore.filter((column) => input.report.unused.includes(column));
-  const assumed = listAssumptions(cells, { ...mapping, ignore }, needed, candidates);
+  const assumed = listAssumptions(cells, { ...mapping, ignore }, needed, candidates).filter(
+    ({ kind }) => kind !== "direction" || given["1"] === undefined,
+  );
   const questions = [...listGuesses(cells, mapping, needed, given), ...assumed, ...input.questions];
   return { ...prepared, input: { ...input, questions } };
 }
@@ -169,14 +171,11 @@ function applyMapping(
   requireValues(counted, [...sources.map(({ column }) => column), ...listDeciding(mapping, original.columns)], file);
 
   const values = readValues(derived.cells, program, used, options, mapping, settings.decimal);
-  const { notation, stale, decimalExample } = values;
-  if (notation.doubts.length > 0) return { choice, doubts: notation.doubts };
+  if (values.notation.doubts.length > 0) return { choice, doubts: values.notation.doubts };
 
-  const filtered = listFilteredRows(original, mapping.where);
-  const dropped = [
-    ...filtered.flatMap(({ lines, why }) => lines.map((line) => ({ line, why }))),
-    ...findEmptyLines(derived.cells, program, used, values.raw).map((line) => ({ line, why: LEFT_OUT_REASONS.empty })),
-  ];
+  const empty = findEmptyLines(derived.cells, program, used, values.raw);
+  const dropped = empty.map((line) => ({ line, why: LEFT_OUT_REASONS.empty }));
+  const reading = describeReading(original, { ...options, mapping: given }, values, sources, dropped);
 
   const isWhole = dropped.length === 0 && counted.rows.length === original.rows.length && derived.sources.length === 0;
   const hasOwnCells = isWhole && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
@@ -184,13 +183,6 @@ function applyMapping(
   const isReadable = isPlain && isReadAlike(original, program, needed, used);
   const isCopy = (options.alwaysCopy === true || !isReadable) && used.length > 0;
 
-  const report = createReport(
-    original,
-    { decimal: notation.decimal.find(Boolean), dates: notation.dates.find(Boolean) },
-    sources.map(({ column, as }) => ({ column, as })),
-  );
-  const unused = report.unused.filter((column) => filtered.length === 0 || mapping.where?.[column] === undefined);
-  const leftOut = [...report.leftOut, ...dropped].sort((a, b) => a.line - b.line);
   const movedLines = isCopy ? listMovedLines(counted.rows, values.columns) : [];
 
   return {
@@ -203,17 +195,8 @@ function applyMapping(
       questions: [],
       ...(isPlain && !isReadable && { isMisread: true }),
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
-      report: {
-        ...report,
-        rows: report.rows - dropped.length,
-        leftOut,
-        unused,
-        ...(movedLines.length > 0 && { movedLines }),
-      },
-      mapping: options.decimal && decimalExample ? { ...given, decimalExample } : given,
-      stale,
-      filtered,
-      privateFilters: listPrivateFilters(original, given),
+      ...reading,
+      report: { ...reading.report, ...(movedLines.length > 0 && { movedLines }) },
     },
   };
 }

@@ -1,11 +1,12 @@
 // The screen's open questions. Each takes a typed answer, one after the other.
-import { describeQuestion } from "@quorate/sdk/internal/node";
+import { ADVISE_SIGNS, describeQuestion } from "@quorate/sdk/internal/node";
 import {
   type MappingReview,
   type MappingView,
   type Question,
   type TableMapping,
   withConfirmed,
+  withDirection,
   withExemptId,
   withSpelling,
 } from "@quorate/tables/internal";
@@ -53,15 +54,15 @@ export function createQuestions(review: MappingReview, isConfirmed: boolean): Qu
     }
 
     if (question.kind === "direction") {
-      if (mapping.ranking === undefined || (typed !== "best" && typed !== "worst")) return undefined;
+      if (typed !== "best" && typed !== "worst") return undefined;
       hasDirection = true;
-      return { ...mapping, ranking: { ...mapping.ranking, layout: typed === "best" ? "ranks" : "reversed" } };
+      return withDirection(mapping, typed === "worst");
     }
 
     if (!("text" in question)) return undefined;
     if (typed === "keep") return withConfirmed(mapping, question.text);
     if (question.kind === "sharedId") return typed === "exempt" ? withExemptId(mapping, question.text) : undefined;
-    if (question.kind === "times") return undefined;
+    if (question.kind !== "otherText") return undefined;
 
     const texts = [question, ...later].flatMap((one) => (one.kind === "otherText" ? one.text : []));
     if (typed === "keep all") return texts.reduce(withConfirmed, mapping);
@@ -92,12 +93,12 @@ function listAnswers(question: Question, { columns, roles }: MappingView): strin
           ...(question.role === undefined ? [] : [question.role]),
           ...(roles.includes("time") ? ["unique"] : []),
         ],
-        filter: [`${number}=only VALUE`],
+        filter: [`${number}=only VALUE`, ...(nextRank === undefined ? [] : ["unique"])],
         account: [question.role],
         voter: ["unique"],
         choice: [`${number}=${nextRank}`],
       }[question.couldBe];
-      const signs = question.couldBe === "filter" ? " If it gives amounts their signs, write those in the file." : "";
+      const signs = question.couldBe === "filter" && nextRank === undefined ? ` ${ADVISE_SIGNS}` : "";
       return `Type ${[...answers, "ignore"].join(" or ")}.${signs}`;
     }
     case "direction":
@@ -105,7 +106,7 @@ function listAnswers(question: Question, { columns, roles }: MappingView): strin
     case "noColumn":
       return 'Type "HEADING"=NAME for their column, and give it the role of the others.';
     case "otherText": {
-      const yes = question.resembles === undefined ? "" : "yes to read it so, ";
+      const yes = question.resembles === undefined ? "" : "yes if so. Otherwise, type ";
       return `Type ${yes}a candidate, overvote, undervote or a grid's rank. To leave it, type keep, or keep all.`;
     }
     case "sharedId":

@@ -4,15 +4,12 @@ import { BALLOT_MARKS, nameKey, splitNames } from "@quorate/programs/internal";
 import { listRanks, parseRankCell } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { readValues } from "../internal/program-values.ts";
-import { listFilteredRows } from "../mapping/left-out-rows.ts";
-import { listPrivateFilters } from "../mapping/private-filters.ts";
-import type { Question } from "../mapping/questions.ts";
+import { describeReading } from "../mapping/describe-reading.ts";
 import { listRoles, requireDistinctFilters, requireSameColumns, respell } from "../mapping/roles.ts";
 import { filterRows } from "../mapping/row-filter.ts";
 import type { TableMapping } from "../mapping/types.ts";
 import type { PreparedTable, PrepareOptions, TableProgram } from "../prepare-types.ts";
 import type { Cells } from "../read-table.ts";
-import { createReport } from "../report.ts";
 import { requireValues } from "../select-columns.ts";
 import { writeTable } from "../write-table.ts";
 import { type Choices, createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
@@ -50,39 +47,25 @@ export function prepareBallots(
 
   const weighing = choice.ballots === undefined ? [] : [{ column: choice.ballots, as: "ballots", isNumber: true }];
   requireValues(table, choice.ballots === undefined ? [] : [choice.ballots], options.name);
-  const { notation, columns, stale, decimalExample } = readValues(table, program, weighing, options, mapping);
-  if (notation.doubts.length > 0) return { choice, doubts: notation.doubts };
+  const values = readValues(table, program, weighing, options, mapping);
+  if (values.notation.doubts.length > 0) return { choice, doubts: values.notation.doubts };
 
   const all = table.rows.map((row, at): Ballot => {
     const { choices, otherTexts } = reader.read(row);
-    const weight = writeWeight(columns[0]?.[at] ?? "1", row.line);
+    const weight = writeWeight(values.columns[0]?.[at] ?? "1", row.line);
     return { line: row.line, weight, choices: withoutEmptyEnd(choices), otherTexts };
   });
   const texts = () => all.map(({ weight, choices }) => [weight, ...choices].join(";"));
-  const { secondVotes, idleIds, unreadableTimes, ...voters } = readVoters(table, texts, mapping, options.dates);
+  const { secondVotes, idleIds, questions: aboutVoters, ...voters } = readVoters(table, texts, mapping, options.dates);
   const ballots = all.filter((_, at) => !secondVotes.has(at));
 
-  const filtered = listFilteredRows(original, mapping.where);
-  const dropped = [
-    ...filtered.flatMap(({ lines, why }) => lines.map((line) => ({ line, why }))),
-    ...all.flatMap(({ line }, at) => (secondVotes.has(at) ? [{ line, why: secondVotes.get(at) as string }] : [])),
-  ];
+  const dropped = Array.from(secondVotes, ([at, why]) => ({ line: all[at]?.line as number, why }));
 
   const voterRoles = listRoles(mapping, original.columns).filter(({ role }) => role === "unique" || role === "time");
-  const used = [
-    ...reader.used,
-    ...weighing.map(({ column, as }) => ({ column, as })),
-    ...voterRoles.map(({ column, role }) => ({ column, as: role })),
-  ];
-  const report = createReport(original, { decimal: notation.decimal.find(Boolean) }, used);
+  const used = [...reader.used, ...weighing, ...voterRoles.map(({ column, role }) => ({ column, as: role }))];
   const isWeighted = ballots.some(({ weight }) => weight !== "1");
 
   const { questions, ...choices } = reviewChoices(ballots, mapping, settings, reader.listed);
-  const doubts: readonly Question[] = [
-    ...questions,
-    ...(voters.sharedId === undefined ? [] : [{ kind: "sharedId", ...voters.sharedId } as const]),
-    ...(unreadableTimes === 0 ? [] : [{ kind: "times", text: mapping.time ?? "", count: unreadableTimes } as const]),
-  ];
   const confirmed = new Set(mapping.confirmed?.map(nameKey));
 
   return {
@@ -90,20 +73,13 @@ export function prepareBallots(
     doubts: [],
     input: {
       bytes: writeBallots(ballots, isWeighted),
-      questions: doubts.filter((doubt) => !("text" in doubt && confirmed.has(nameKey(doubt.text)))),
+      questions: [...aboutVoters, ...questions].filter(
+        (doubt) => !("text" in doubt && confirmed.has(nameKey(doubt.text))),
+      ),
       isCopy: true,
       isReadable: false,
       settings: {},
-      report: {
-        ...report,
-        rows: ballots.length,
-        leftOut: [...report.leftOut, ...dropped].sort((a, b) => a.line - b.line),
-        unused: report.unused.filter((column) => filtered.length === 0 || mapping.where?.[column] === undefined),
-      },
-      mapping: options.decimal && decimalExample ? { ...given, decimalExample } : given,
-      stale,
-      filtered,
-      privateFilters: listPrivateFilters(original, given),
+      ...describeReading(original, { ...options, mapping: given }, values, used, dropped),
       ballots: {
         otherLines: ballots.filter(({ choices }) => choices.includes(BALLOT_MARKS.other)).map(({ line }) => line),
         ...voters,

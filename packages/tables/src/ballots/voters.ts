@@ -5,7 +5,7 @@ import type { DateOrder } from "../internal/cells/dates.ts";
 import { describeColumns } from "../internal/columns/describe-columns.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
-import { classifyColumn, hasRepeatedIds, isTimestamp } from "../mapping/questions.ts";
+import { classifyColumn, hasRepeatedIds, isTimestamp, type Question } from "../mapping/questions.ts";
 import { listCells } from "../mapping/row-filter.ts";
 import type { TableMapping } from "../mapping/types.ts";
 import type { BallotReport } from "../prepare-types.ts";
@@ -17,8 +17,7 @@ type Voters = Pick<BallotReport, "anonymousLines" | "sharedId" | "exemptRows"> &
   readonly secondVotes: ReadonlyMap<number, string>;
   /** The exempt IDs that no two rows share. */
   readonly idleIds: readonly string[];
-  /** How many ballots are void for want of a readable time. */
-  readonly unreadableTimes: number;
+  readonly questions: readonly Question[];
 };
 
 /**
@@ -66,7 +65,12 @@ export function readVoters(
 
   const shared = repeated.find(({ length }) => 2 * length > ids.length - anonymousLines.length - exemptRows);
   const sharedId = shared && { text: ids[shared[0] as number] as string, count: shared.length, rows: ids.length };
-  return { secondVotes, anonymousLines, sharedId, exemptRows, idleIds, unreadableTimes };
+
+  const questions: Question[] = sharedId ? [{ kind: "sharedId", ...sharedId }] : [];
+  if (time && unreadableTimes > 0) questions.push({ kind: "times", text: time, count: unreadableTimes });
+  if (unique && anonymousLines.length > Math.max(1, ids.length / 2))
+    questions.push({ kind: "noIds", text: unique, count: anonymousLines.length });
+  return { secondVotes, anonymousLines, sharedId, exemptRows, idleIds, questions };
 }
 
 /**

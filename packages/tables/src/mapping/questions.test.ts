@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { expectTable, type PrepareOptions, prepareTable, readCells, reviewMapping } from "../internal.ts";
-import { classifyColumn } from "./questions.ts";
+import { classifyColumn, withDirection } from "./questions.ts";
 
 const SETTINGS = { candidates: "Ada Lind; Bo Marsh; Cy Okoro", seats: "1" };
 
@@ -36,6 +36,7 @@ for (const [what, cells, use, inCount = use] of [
   ["a lone flag", ["", "void", "", ""], "filter"],
   ["a lone status of two words", ["", "Payment failed", "", ""], "filter"],
   ["member numbers", ["#1042", "M-2021-104", "(555) 010-1100", "ada lind"], undefined, "voter"],
+  ["statuses with a date", ["Paid 1 Nov", "Paid 2 Nov", "Paid 4 Nov", "Refunded on 5 Nov"], "filter"],
   ["dates that only some rows have", ["", "2026-03-01", ""], "filter"],
   ["email addresses", ["a@x.org", "b@x.org"], undefined, "voter"],
   ["names", ["Ada Lind", "Bo Marsh", "Cy Okoro", "Dev Rao"], undefined, "voter"],
@@ -72,13 +73,19 @@ test("only headings that can't count the other way give ranks without a question
   for (const heading of ["Choice 1,Choice 2", "Ward 7 1st Choice,Ward 7 2nd Choice"])
     assert.deepEqual(await ask("stv", heading + ballots), []);
 
-  assert.deepEqual(await ask("stv", `Rank 1 (worst),Rank 2${ballots}`), ["guess:Rank 1 (worst):1"]);
+  assert.deepEqual(await ask("stv", `Rank 1 (worst),Rank 2${ballots}`), [
+    "guess:Rank 1 (worst):1",
+    "direction:Rank 1 (worst)",
+  ]);
   assert.deepEqual(await ask("stv", `Choice 1,Dann${ballots}`), ["unused:Dann:choice"]);
 });
 
 test("a grid's direction is always asked, and every standing candidate needs a column", async () => {
   const text = "Ada Lind,Bo Marsh,Chair/1,2,/2,1,";
-  assert.deepEqual(await ask("stv", text.replace("Chair", "Cy Okoro (I)")), ["direction"]);
+  assert.deepEqual(await ask("stv", text.replace("Chair", "Cy Okoro (I)")), [
+    "guess:Cy Okoro (I):Cy Okoro",
+    "direction",
+  ]);
   assert.deepEqual(await ask("stv", text.replaceAll(/,(?=\/|$)/g, ",x y z")), ["direction", "noColumn:Cy Okoro:Chair"]);
 
   const settings = { ...SETTINGS, withdrawn: "cy okoro" };
@@ -121,6 +128,7 @@ test("an ID that most rows share, and times that can't be read, are asked about"
 
   const unreadable = withMapping({ ...voters, confirmed: ["nobody"] });
   assert.deepEqual(await ask("stv", text.replace(",2,", ",later,"), unreadable), ["times:At:2"]);
+  assert.deepEqual(await ask("stv", text.replace(/nobody/gi, ""), withMapping(voters)), ["noIds:Who:2"]);
 });
 
 test("the column of voters is proposed from its cells, or else asked about", async () => {
@@ -164,4 +172,25 @@ test("unused addresses are asked about where a program could pay them, and repea
   const [a, b] = ["a", "b"].map((digit) => `0x${digit.repeat(40)}`);
   assert.deepEqual(await ask("reward-root", `account,amount,An/${a},5,${b}`), ["unused:An:account:beneficiary"]);
   assert.deepEqual(await ask("stv@1.1", "Wer,Choice 1/a@x.org,Ada/a@x.org,Bo", { header: 1 }), ["unused:Wer:voter"]);
+});
+
+test("a screen also asks about a status that has one value, since later files get its mapping", async () => {
+  const { input, review } = await open("totals", "group,amount,Status/Ada,5,Paid/Bo,70,Paid");
+  const { view, proposal } = review();
+  assert.deepEqual(
+    [input?.questions, view(proposal).questions],
+    [[], [{ kind: "unused", column: "Status", couldBe: "filter" }]],
+  );
+});
+
+test("the answer that the first column is the worst turns only the ranks around", () => {
+  const mapping = { version: 1, columns: { 1: "A", 2: "B", 3: "C", ballots: "N" }, ignore: [] } as const;
+  assert.deepEqual(withDirection(mapping, true).columns, { 1: "C", 2: "B", 3: "A", ballots: "N" });
+  assert.deepEqual(withDirection(mapping, false), mapping);
+});
+
+test("a title is also asked about if it hides a mapping's columns", async () => {
+  assert.partialDeepStrictEqual((await open("stv", `# Board/${ALL}`, withMapping(BY_RANK))).doubts, [
+    { option: "header" },
+  ]);
 });

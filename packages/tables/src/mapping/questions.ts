@@ -23,15 +23,17 @@ export type Question =
       /** No other column could have that role. */
       readonly isLikely?: boolean;
     }
-  | { readonly kind: "direction" }
+  /** Whether 1 is a grid's best rank, or else whether `column` has the first choices. */
+  | { readonly kind: "direction"; readonly column?: string }
   /** A filter doesn't say whether it's public. */
   | { readonly kind: "public"; readonly column: string }
   /** A grid lacks these candidates, and doesn't use these headings. */
   | { readonly kind: "noColumn"; readonly candidates: readonly string[]; readonly headings: readonly string[] }
   | ({ readonly kind: "otherText" } & OtherText)
   | ({ readonly kind: "sharedId" } & SharedId)
-  /** Ballots are void because the column `text` has times that can't be read. */
-  | { readonly kind: "times"; readonly text: string; readonly count: number };
+  /** The column `text` voids ballots with times that can't be read, or lacks most of its IDs. */
+  | { readonly kind: "times"; readonly text: string; readonly count: number }
+  | { readonly kind: "noIds"; readonly text: string; readonly count: number };
 
 /** Text on `count` ballots that is neither a choice nor a rank. `resembles` is a key for `spellings`. */
 export type OtherText = { readonly text: string; readonly count: number; readonly resembles?: string | undefined };
@@ -68,8 +70,10 @@ export function classifyColumn(table: Cells, column: string, isCount: boolean): 
   if (share("address") >= 0.5) return isCount ? "voter" : undefined;
   if (values.length === 1 && !hasBlanks) return undefined;
 
-  const isRepeated = values.length < filled.length;
-  if (isRepeated && values.length <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length))) return "filter";
+  // `Refunded on 5 May` is a status too.
+  const stems = new Set(values.map((value) => value.replace(/\s\d.*/s, ""))).size;
+  const kinds = stems > 1 || hasBlanks ? stems : values.length;
+  if (kinds < filled.length && kinds <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length))) return "filter";
   if (NOTE_HEADING.test(column)) return undefined;
 
   const areShort = sample.cells.every((cell) => cell.split(/\s+/).length <= 3);
@@ -95,12 +99,14 @@ export function hasRepeatedIds(table: Cells, column: string): boolean {
  * Lists what a mapping passes over in silence: the direction of a scale, and unused columns that could matter.
  *
  * @param candidates Only for a count that is told them.
+ * @param isSaved Whether later files get this mapping. A status that has one value today may have others then.
  */
 export function listAssumptions(
   table: Cells,
   { columns, ranking, unique, ignore }: TableMapping,
   needed: readonly ProgramColumn[],
   candidates: readonly string[] | undefined,
+  isSaved = false,
 ): readonly Question[] {
   const isCount = needed.some(({ seriesUpTo }) => seriesUpTo !== undefined);
   const readChoice = createChoiceReader(candidates ?? []);
@@ -113,6 +119,8 @@ export function listAssumptions(
     const use = classifyColumn(table, column, isCount);
     const cells = listCells(table, column).filter(Boolean);
     if (isCount && cells.length > 0 && cells.filter(isChoice).length >= cells.length / 2) return "choice";
+    const isStatus = cells.length > 1 && /^\p{L}[\p{L} ]{0,24}$/u.test(cells[0] ?? "") && new Set(cells).size === 1;
+    if (isSaved && isStatus) return "filter";
     return use !== "voter" || (unique === undefined && hasRepeatedIds(table, column)) ? use : undefined;
   };
 
@@ -131,13 +139,16 @@ export function listAssumptions(
     const mayWeigh = !isKey(column) && (hasRepeats(column) || column.cells.length <= MAX_CATEGORIES);
     return [{ ...question, couldBe, role: findOpenRole("number"), isLikely: weights.length === 1 && mayWeigh }];
   });
+
+  const { 1: first, 2: second } = columns;
+  if (!ranking && first && second && !isCertainRank(first, 1)) return [{ kind: "direction", column: first }, ...unused];
   return ranking === undefined || ranking.layout === "list" ? unused : [{ kind: "direction" }, ...unused];
 }
 
 /** Lists the proposed roles that neither the user nor a heading gave, unless no other reading is possible. */
 export function listGuesses(
   table: Cells,
-  { columns, ranking, unique, time }: TableMapping,
+  { columns, ranking, unique, time, spellings = {} }: TableMapping,
   needed: readonly ProgramColumn[],
   given: ColumnChoice,
 ): readonly Question[] {
@@ -161,6 +172,7 @@ export function listGuesses(
   const roles = [
     ...Object.entries(columns).filter((pair) => !isStated(pair) && !isForced(pair)),
     ...(ranking?.layout === "list" ? [["list", ranking.columns[0]]] : []),
+    ...Object.entries(spellings).map(([name, [heading]]) => [name, heading]),
     ...(isDeciding ? Object.entries({ unique, time }) : []),
   ];
   return roles.flatMap(([as = "", column]) => (column === undefined ? [] : { kind: "guess", column, as }));
@@ -180,6 +192,16 @@ export function withSpelling(mapping: TableMapping, text: string, meaning: strin
 
   const spellings = [...all].filter(([, texts]) => texts.length > 0);
   return { ...mapping, spellings: spellings.length === 0 ? undefined : Object.fromEntries(spellings) };
+}
+
+/** Answers the question about the direction. Ask it once, because columns of ranks are turned around. */
+export function withDirection(mapping: TableMapping, isReversed: boolean): TableMapping {
+  const { columns, ranking } = mapping;
+  if (ranking !== undefined) return { ...mapping, ranking: { ...ranking, layout: isReversed ? "reversed" : "ranks" } };
+
+  const ranks = Object.keys(columns).filter((own) => /^\d+$/.test(own) && columns[own] && isReversed);
+  const turned = ranks.map((own, n) => [own, columns[ranks.at(-1 - n) as string]]);
+  return { ...mapping, columns: { ...columns, ...Object.fromEntries(turned) } };
 }
 
 /** Lets every row with this ID count. */

@@ -2,7 +2,6 @@ import { isQuorateError } from "@quorate/core";
 import type { ProgramColumn } from "@quorate/programs/internal";
 import { proposeList } from "../ballots/propose-ballots.ts";
 import type { ColumnChoice } from "../columns.ts";
-import { splitWords } from "../internal/cells/cell-shapes.ts";
 import { listRanks } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
@@ -10,7 +9,6 @@ import { listCandidates, neededColumns, prepareTable, readFilters } from "../pre
 import type { BallotReport, PreparedTable, PrepareOptions, TableProgram } from "../prepare-types.ts";
 import { readProgramRows } from "../program-table.ts";
 import type { Cells } from "../read-table.ts";
-import type { TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
 import { setFilter, setPublic } from "./edit-filters.ts";
 import { findFinalTotal, withoutStatedTotal } from "./final-total.ts";
@@ -111,7 +109,7 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
 
     const rows = cells.rows.length + cells.source.leftOut.length;
     const counted = leftOut.reduce((rest, { lines }) => rest - lines.length, rows);
-    const questions = [...listAssumptions(table, mapping, needed, candidates), ...(input?.questions ?? [])];
+    const questions = [...listAssumptions(table, mapping, needed, candidates, true), ...(input?.questions ?? [])];
     const firstRows = input?.ballots?.firstRows ?? (input ? readProgramRows(input.bytes, SHOWN_ROWS + 1) : []);
     return { rows, counted, leftOut, problem, questions, firstRows, ballots: input?.ballots };
   };
@@ -165,22 +163,11 @@ function proposeWithoutDoubts(
     const { mapping, doubt } = proposeMapping(cells, needed, given, where, candidates);
     if (doubt?.column === undefined) return mapping;
 
-    return proposeWithoutDoubts(cells, needed, { ...given, [doubt.column]: pickReading(doubt) }, where, candidates);
+    return proposeWithoutDoubts(cells, needed, { ...given, [doubt.column]: "" }, where, candidates);
   } catch (error) {
     if (!(error instanceof TableProblem)) throw error;
     return ignoreRest({ version: 1, columns: given, where }, cells.columns);
   }
-}
-
-/** Returns the likeliest answer to a doubt about a column, or none. */
-function pickReading({ column = "", readings }: TableDoubt): string {
-  const names = readings.map(({ value }) => String(value));
-  const [first = "", second] = names;
-  // An optional column's last reading is "none".
-  if (second === "") return first;
-
-  const [named = "", other] = names.filter((name) => splitWords(name).includes(column));
-  return other === undefined ? named : "";
 }
 
 function listChoices(

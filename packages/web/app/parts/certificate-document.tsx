@@ -27,6 +27,7 @@ const MAIN_FACTS: readonly string[] = [
   "tableSharedId",
   "tableExempt",
   "tableExemptRows",
+  "tableRowsWithoutId",
   "tableNewColumns",
 ];
 

@@ -4,18 +4,21 @@ import { BALLOT_MARKS } from "@quorate/programs/internal";
 import { type Question, type TableMapping, withConfirmed, withExemptId, withSpelling } from "@quorate/tables/internal";
 import { quote } from "./quote.ts";
 import { getFormatOptions } from "./record.ts";
-import type { PreparedFile } from "./write-record.ts";
+import { hasGarbledNames, type PreparedFile } from "./write-record.ts";
 
 /** The line to add to a filter that doesn't say. */
 export const ADVISE_STATING =
   'Beside its "keep", add "public": true if you announced it, or "public": false to keep its values to yourself.';
+
+/** For an unused column of categories beside amounts. */
+export const ADVISE_SIGNS = "If it says whether money goes in or out, give the amounts their signs in the file.";
 
 const MAX_LISTED = 12;
 const MAX_QUOTED = 80;
 
 const USES = {
   weight: "has numbers. They could be tickets, weights, amounts or IDs",
-  filter: "has a few categories. They could be a status that decides which rows count, or the direction of money",
+  filter: "has a few categories. They could be a status that decides which rows count",
   voter: "could identify voters. Without such a column, every row counts, even a voter's second one",
   account: "has addresses. They could be who gets paid",
   choice: "names candidates. It could be one of the ranks",
@@ -33,11 +36,18 @@ export function requireAnswered(
   const { questions } = input;
   if (questions.length === 0) return;
 
-  const proposal = questions.reduce(answerLikeliest, { ...input.mapping, ...getFormatOptions(options) });
+  // Unused numbers beside a grid are likelier to be a missing candidate's ranks than weights.
+  const lacksColumn = questions.some(({ kind }) => kind === "noColumn");
+  const answerable = questions.filter(({ kind }) => kind !== "unused" || !lacksColumn);
+  const proposal = answerable.reduce(answerLikeliest, { ...input.mapping, ...getFormatOptions(options) });
   const mapping = formatMapping(proposal);
   const guesses = questions.flatMap((one) => (one.kind === "guess" ? describeRole(one) : []));
   const others = questions.filter(({ kind }) => kind !== "guess");
+  const isGarbled = proposal.encoding !== undefined && hasGarbledNames(input, options);
   const lines = [
+    ...(isGarbled
+      ? [`Some names look garbled, so ${proposal.encoding} may be the wrong encoding. Try another first.`]
+      : []),
     ...(guesses.length === 0 ? [] : [`Guessed: ${guesses.join(", ")}.`]),
     // A wide export's unused columns mustn't crowd out the rest.
     ...[false, true].flatMap((isUnused) => {
@@ -63,7 +73,9 @@ export function describeQuestion(question: Question): string {
     case "unused":
       return `${quote(question.column)} isn't used, but ${USES[question.couldBe]}.`;
     case "direction":
-      return "Is 1 the best rank, or the worst?";
+      return question.column === undefined
+        ? "Is 1 the best rank, or the worst?"
+        : `Does ${quote(question.column)} have each voter's best choice, or their worst?`;
     case "public":
       return `The filter on ${quote(question.column)} doesn't say whether it's public.`;
     case "noColumn": {
@@ -72,16 +84,23 @@ export function describeQuestion(question: Question): string {
     }
     case "otherText": {
       const { text, count, resembles } = question;
-      const similar = resembles === undefined ? "" : ` It resembles ${quote(resembles)}.`;
+      const similar = resembles === undefined ? "" : ` ${describeResembled(resembles)}`;
       return `${count === 1 ? "1 ballot has" : `${count} ballots have`} ${quoteText(text)}, which counts for nobody.${similar}`;
     }
     case "sharedId":
       return `${question.count} of ${question.rows} rows have the ID ${quoteText(question.text)}, so at most one of them counts.`;
     case "times":
       return `${question.count} ballots are void, because ${quote(question.text)} has times that can't be read, and so doesn't show which is a voter's latest.`;
+    case "noIds":
+      return `${question.count} rows have nothing under ${quote(question.text)}, so each counts, even a voter's second one.`;
     default:
       return question satisfies never;
   }
+}
+
+function describeResembled(meaning: string): string {
+  if (meaning === BALLOT_MARKS.equal || meaning === BALLOT_MARKS.skipped) return `It could be an ${meaning}.`;
+  return /^\d+$/.test(meaning) ? `It could mean ${meaning}.` : `It resembles ${quote(meaning)}.`;
 }
 
 /** Quotes the start of what a voter wrote. */
@@ -94,20 +113,23 @@ function adviseOn(question: Question, { columns, ranking, exemptIds = [] }: Tabl
     case "unused": {
       const { column, couldBe, role } = question;
       if (role !== undefined && columns[role] === column)
-        return `The mapping reads it as "${role}". If that's wrong, move it from "columns" to "ignore".`;
+        return `The mapping below reads it as "${role}". If that's wrong, move it from "columns" to "ignore".`;
 
+      const isCount = ranking !== undefined || columns["1"] !== undefined;
+      const other = isCount ? 'If they identify voters, move it to "unique".' : ADVISE_SIGNS;
       const move = 'The mapping ignores it. To change that, move it from "ignore" to';
       const read =
         role === undefined ? "The mapping ignores it." : `${move} "columns", as "${role}": ${quote(column)}.`;
       return {
         weight: read,
         account: read,
-        filter: `${move} "where": {${quote(column)}: {"keep": ["VALUE"], "public": false}}. If it gives amounts their signs, write those in the file.`,
+        filter: `${move} "where": {${quote(column)}: {"keep": ["VALUE"], "public": false}}. ${other}`,
         voter: `${move} "unique".`,
         choice: `${move} "columns".`,
       }[couldBe];
     }
     case "direction":
+      if (ranking === undefined) return 'If it\'s the worst, reverse the order of the ranks in "columns".';
       return `The mapping has "layout": "${ranking?.layout}". Write "ranks" if 1 is the best, or "reversed" if it's the worst.`;
     case "public":
       return ADVISE_STATING;
@@ -119,6 +141,8 @@ function adviseOn(question: Question, { columns, ranking, exemptIds = [] }: Tabl
       return `Under "exemptIds", all of them count. Under "confirmed", it's one voter. The mapping ${exemptIds.includes(question.text) ? "exempts" : "confirms"} it.`;
     case "times":
       return 'Write them like 2027-01-31 15:04:05. With that column under "confirmed", they stay void.';
+    case "noIds":
+      return 'Check the export. With that column under "confirmed", it goes on, and readers see the number.';
     default:
       return "";
   }

@@ -51,6 +51,8 @@ export type RecordedTable = {
   readonly sharedId?: { readonly count: number; readonly rows: number } | undefined;
   /** How many rows have an exempt ID. */
   readonly exemptRows?: number | undefined;
+  /** How many rows are empty in the column of voters. Each counts. */
+  readonly rowsWithoutId?: number | undefined;
   /** Its stated encoding may have turned a candidate's name on some ballot into other text. */
   readonly hasGarbledNames?: true | undefined;
 };
@@ -152,6 +154,7 @@ const recordSchema = z.strictObject({
       idleRules: texts.optional(),
       sharedId: z.strictObject({ count, rows: count }).optional(),
       exemptRows: count.optional(),
+      rowsWithoutId: count.optional(),
       hasGarbledNames: z.literal(true).optional(),
     }),
   ),
@@ -284,8 +287,8 @@ export function serializeRecord(record: TableRecord): string {
 function needsFourthVersion({ options, tables }: TableRecord): boolean {
   const hasRule = ({ spellings, exemptIds, ranking }: TableChoices): boolean =>
     (spellings ?? exemptIds ?? ranking?.separator) !== undefined;
-  const hasMember = ({ choices, newColumns, sharedId, hasGarbledNames }: RecordedTable): boolean =>
-    hasRule(choices) || (newColumns ?? sharedId ?? hasGarbledNames) !== undefined;
+  const hasMember = ({ choices, newColumns, sharedId, rowsWithoutId, hasGarbledNames }: RecordedTable): boolean =>
+    hasRule(choices) || (newColumns ?? sharedId ?? rowsWithoutId ?? hasGarbledNames) !== undefined;
   return hasRule(options) || tables.some(hasMember);
 }
 

@@ -59,7 +59,7 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
 }
 
 /** Whether a ballot's other text is an announced name or spelling, but for its letters beyond ASCII. */
-function hasGarbledNames({ ballots, mapping }: PreparedFile["input"], { settings }: PrepareOptions): boolean {
+export function hasGarbledNames({ ballots, mapping }: PreparedFile["input"], { settings }: PrepareOptions): boolean {
   const listSkeletons = (texts: readonly string[]): readonly string[] =>
     texts.filter((text) => /\P{ASCII}/u.test(text)).map((text) => text.replace(/\P{ASCII}|\s/gu, "").toLowerCase());
 
@@ -69,12 +69,13 @@ function hasGarbledNames({ ballots, mapping }: PreparedFile["input"], { settings
 
 function describeBallots({
   ballots,
-}: PreparedFile["input"]): Pick<RecordedTable, "idleRules" | "sharedId" | "exemptRows"> {
-  const { idleRules = [], sharedId, exemptRows } = ballots ?? {};
+}: PreparedFile["input"]): Pick<RecordedTable, "idleRules" | "sharedId" | "exemptRows" | "rowsWithoutId"> {
+  const { idleRules = [], sharedId, exemptRows, anonymousLines = [] } = ballots ?? {};
   return {
     idleRules: idleRules.length === 0 ? undefined : idleRules.toSorted(),
     sharedId: sharedId && { count: sharedId.count, rows: sharedId.rows },
     exemptRows: exemptRows || undefined,
+    rowsWithoutId: anonymousLines.length || undefined,
   };
 }
 

@@ -25,6 +25,7 @@ export function listTableFacts(table: ComparedTable, wording: TableWording): rea
     tableSecondVotes: secondVotes ? describeVotes(secondVotes.replaced, secondVotes.voided) : "",
     tableSharedId: known?.sharedId && wording.sharedId(known.sharedId.count, known.sharedId.rows),
     tableExemptRows: known && choices.exemptIds?.length ? String(known.exemptRows ?? 0) : "",
+    tableRowsWithoutId: known?.rowsWithoutId ? String(known.rowsWithoutId) : "",
     tableLeftOut: read ? describeLeftOut(read, wording) : "",
   };
   const suffix = extraFile === undefined ? "" : ` (${extraFile})`;

@@ -14,6 +14,7 @@ export type TableFact =
   | "tableDates"
   | "tableSharedId"
   | "tableExemptRows"
+  | "tableRowsWithoutId"
   | "tableTies"
   | "tableIgnored"
   | "tableFilter"
@@ -64,6 +65,7 @@ export const tableWording: TableWording = {
     tableDates: "Dates",
     tableSharedId: "Shared ID",
     tableExemptRows: "Rows with an ID that isn't one voter's",
+    tableRowsWithoutId: "Rows without a voter's ID, which all count",
     tableTies: "In a tie",
     tableIgnored: "Columns left out",
     tableFilter: "Only rows with",

@@ -61,9 +61,10 @@ export function findFullName(table: Cells, needed: readonly ProgramColumn[], cho
     return isNeeded ? { [wanted.name]: pair.join("+") } : {};
   }
 
-  const parts = [GIVEN_NAME, FAMILY_NAME].map((pattern) => free.filter((name) => pattern.test(splitPrefix(name).rest)));
+  // A heading may say whose they are, as in `Attendee first name`.
+  const getEnd = (name: string): string => /\p{L}+[ _-]name$/iu.exec(name)?.[0] ?? name;
+  const parts = [GIVEN_NAME, FAMILY_NAME].map((pattern) => free.filter((name) => pattern.test(getEnd(name))));
   if (parts.some(({ length }) => length !== 1)) return {};
-  if (new Set(parts.flat().map((name) => splitPrefix(name).prefix)).size > 1) return {};
 
   // Amounts may just as well belong to a department or a day.
   return hasAmounts && labels.length > 2 ? {} : { [wanted.name]: parts.flat().join("+") };
@@ -72,10 +73,4 @@ export function findFullName(table: Cells, needed: readonly ProgramColumn[], cho
 function hasNamesakes({ columns, rows }: Cells, column: string): boolean {
   const place = columns.indexOf(column);
   return new Set(rows.map(({ cells }) => cells[place]?.trim())).size < rows.length;
-}
-
-/** Splits `Attendee first name` after `Attendee`. */
-function splitPrefix(heading: string): { readonly prefix: string; readonly rest: string } {
-  const [, prefix = "", rest = heading] = /^(.+)[ _-](\p{L}+[ _-]name)$/iu.exec(heading) ?? [];
-  return { prefix, rest };
 }

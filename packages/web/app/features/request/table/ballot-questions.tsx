@@ -59,6 +59,16 @@ export function BallotQuestions(props: AnswerProps): ReactNode {
           </Button>
         </QuestionNote>
       ))}
+      {pickQuestions(open, "noIds").map(({ text, count: times }) => (
+        <QuestionNote
+          key={text}
+          text={`${formatInteger(times)} rows have nothing under ${quote(text)}, so each counts, even a voter's second one. Readers will see that number.`}
+        >
+          <Button isSmall onPress={() => confirm(text)}>
+            Count them all
+          </Button>
+        </QuestionNote>
+      ))}
     </>
   );
 }

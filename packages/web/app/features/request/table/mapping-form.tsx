@@ -1,4 +1,4 @@
-import type { TableMapping } from "@quorate/tables/internal";
+import { type TableMapping, withDirection } from "@quorate/tables/internal";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSetting } from "../../../data/settings.ts";
 import { count } from "../../../lib/format.ts";
@@ -94,10 +94,9 @@ function Editor({
 }: AnswerProps & { readonly onEdit: EditMapping; readonly onAccept: () => void }): ReactNode {
   const { shown, announced } = answering;
   const { mapping, view, open } = shown;
-  const { ranking } = mapping;
   const missing = view.open.filter(({ isOptional }) => !isOptional);
-  const setDirection = (layout: "ranks" | "reversed"): void =>
-    onEdit({ ...mapping, ranking: ranking && { ...ranking, layout } }, { hasDirection: true });
+  const setDirection = (isReversed: boolean): void =>
+    onEdit(withDirection(mapping, isReversed), { hasDirection: true });
 
   return (
     <section className={styles.editor} aria-label="Columns and rows" data-step="mapping">
@@ -108,16 +107,23 @@ function Editor({
         </p>
       ))}
       <ColumnList shown={shown} announced={announced} isIncomplete={missing.length > 0} onEdit={onEdit} />
-      {pickQuestions(open, "direction").length > 0 && (
-        <QuestionNote text="Which number did voters give their favorite?">
-          <Button isSmall onPress={() => setDirection("ranks")}>
-            The lowest: 1 is best
+      {pickQuestions(open, "direction").map(({ column }) => (
+        <QuestionNote
+          key="direction"
+          text={
+            column === undefined
+              ? "Which number did voters give their favorite?"
+              : `What did voters enter under ${quote(column)}?`
+          }
+        >
+          <Button isSmall onPress={() => setDirection(false)}>
+            {column === undefined ? "The lowest: 1 is best" : "Their favorite"}
           </Button>
-          <Button isSmall onPress={() => setDirection("reversed")}>
-            The highest: 1 is worst
+          <Button isSmall onPress={() => setDirection(true)}>
+            {column === undefined ? "The highest: 1 is worst" : "Their last choice"}
           </Button>
         </QuestionNote>
-      )}
+      ))}
       <Questions {...answering} />
       {missing.length === 0 && <MappingProblem shown={shown} />}
       <FirstRows shown={shown} />
