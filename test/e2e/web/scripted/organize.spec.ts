@@ -139,7 +139,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await press("Add your table");
   await drop(makeExport(10));
   await expect(columns.getByRole("listitem")).toContainText(CANDIDATES);
-  await expect(organizer.button("Show 4 ignored columns")).toBeVisible();
+  await expect(organizer.button("Show 3 ignored columns")).toBeVisible();
   await expectWithinTwoScreens(organizer.button("Ignore").first(), "the first question");
   await press("Check your columns");
   await look(page, "count-mapping");
@@ -151,7 +151,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await columns.getByText("Make this filter public").click();
   await expect(page.getByText(/The private filter/)).toBeHidden();
   await assertAccessible(page, "the mapping");
-  await press("Ignore the 17 undecided columns");
+  await press("Ignore the 18 undecided columns");
   await expect(organizer.button("Read it like this")).toBeDisabled();
   await press("The lowest: 1 is best");
   await press("Read it like this");
