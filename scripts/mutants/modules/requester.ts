@@ -32,7 +32,7 @@ export const REQUESTER_MODULES: GuardModules = {
     package: "tables",
     sources: [
       "mapping/{edit-filters,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
-      "ballots/{prepare-ballots,read-times,second-votes}.ts",
+      "ballots/{prepare-ballots,read-times,voters}.ts",
     ],
     tests: ["{ballots,mapping}/*.test.ts", "prepare-table.test.ts"],
   },

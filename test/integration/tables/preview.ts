@@ -67,6 +67,9 @@ export async function preview(
     );
     const [shortcut = ""] = /Or just add .*/.exec(error.message) ?? [];
     const confirming = [...shortcut.matchAll(/--column '([^']*)'/g)].flatMap(([, role = ""]) => ["--column", role]);
+    // The order of unnamed ranks is a question of its own, which naming each rank answers.
+    const ranks = error.message.includes("best choice") ? JSON.parse(String(error.details?.mapping)).columns : {};
+    confirming.push(...Object.entries(ranks).flatMap(([rank, column]) => ["--column", `${rank}=${column}`]));
     return { refusal: error.message, advice, confirming };
   }
 }

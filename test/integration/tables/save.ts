@@ -91,7 +91,10 @@ export function save({ columns, foreign, rows }: Known, random: () => number): S
   const hasHidden = isSheet && how.hasHidden;
   for (const [at, row] of rows.entries()) {
     if (at > 0 && random() < how.blanks) all.push(lone("blank", ""));
-    all.push({ role: "data", cells: [...row.map(spell), ...notes.map(() => (at % 2 === 0 ? `see memo ${at}` : ""))] });
+    all.push({
+      role: "data",
+      cells: [...row.map(spell), ...notes.map(() => (at % 2 === 0 ? `see memo ${at} for details` : ""))],
+    });
     if (hasHidden && at === 1) all.push({ role: "hidden", cells: [...row.map(spell), ...notes] });
   }
   const labelAt = numeric.indexOf(false);

@@ -59,7 +59,7 @@ test("a setting's alias builds the same package as its original name, and a conf
 
 test("converts a ready program's table to UTF-8 CSV, unless it already is", async () => {
   const german = Buffer.from(
-    "name;Stra\xdfe\r\nJ\xf6rg Sch\xe4fer;Gr\xfcner Weg\r\nK\xe4the B\xe4cker;M\xfchlstra\xdfe\r\n",
+    "name;Stra\xdfe\r\nJ\xf6rg Sch\xe4fer;Am Gr\xfcnen Weg 12 links\r\nK\xe4the B\xe4cker;M\xfchlstra\xdfe\r\n",
     "latin1",
   );
   writeFileSync("Tombola Frühling.csv", german);

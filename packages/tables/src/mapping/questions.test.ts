@@ -43,6 +43,7 @@ for (const [what, cells, use, inCount = use] of [
   ["one word", ["Paid", "Paid"], undefined],
   ["times", ["13.11.2026 下午3:04", "14.11.2026 上午9:00"], undefined],
   ["sentences", ["came late", "", "will pay in May"], undefined],
+  ["numbered remarks", ["see memo 1 for details", "", "see memo 2 for details"], undefined],
   ["nothing", ["", ""], undefined],
 ] as const) {
   test(`an unused column of ${what} could be: ${use ?? "nothing"}, and in a count: ${inCount ?? "nothing"}`, async () => {

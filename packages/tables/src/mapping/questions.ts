@@ -70,11 +70,14 @@ export function classifyColumn(table: Cells, column: string, isCount: boolean): 
   if (share("address") >= 0.5) return isCount ? "voter" : undefined;
   if (values.length === 1 && !hasBlanks) return undefined;
 
+  const areFew = (kinds: number): boolean =>
+    kinds < filled.length && kinds <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length));
+  if (areFew(values.length)) return "filter";
+  if (NOTE_HEADING.test(column)) return undefined;
+
   // `Refunded on 5 May` is a status too.
   const stems = new Set(values.map((value) => value.replace(/\s\d.*/s, ""))).size;
-  const kinds = stems > 1 || hasBlanks ? stems : values.length;
-  if (kinds < filled.length && kinds <= Math.max(MAX_CATEGORIES, Math.sqrt(filled.length))) return "filter";
-  if (NOTE_HEADING.test(column)) return undefined;
+  if (stems > 1 && areFew(stems)) return "filter";
 
   const areShort = sample.cells.every((cell) => cell.split(/\s+/).length <= 3);
   if (values.length <= MAX_LONE_VALUES && areShort) return "filter";
