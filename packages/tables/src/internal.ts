@@ -9,6 +9,7 @@ export { type DateOrder, dateReadings, hasDots } from "./internal/cells/dates.ts
 export { type DecimalMark, isCurrency } from "./internal/cells/numbers.ts";
 export { createEvidence } from "./internal/columns/evidence.ts";
 export { canAnswer } from "./internal/formats/encoding-doubt.ts";
+export { createDecoder } from "./internal/formats/encodings.ts";
 export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
 export { findEncodingDoubt, type OpenText, openText } from "./internal/formats/text.ts";
 export { LEFT_OUT_REASONS } from "./left-out.ts";

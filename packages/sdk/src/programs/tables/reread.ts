@@ -1,7 +1,7 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
 import { canonicalJson, equalBytes } from "@quorate/core/internal";
-import { nameKey, nativeFormat, type Program, takesCandidates } from "@quorate/programs";
+import { nameKey, nativeFormat, type Program } from "@quorate/programs";
 import {
   type Cells,
   COPY_FORMAT,
@@ -9,7 +9,6 @@ import {
   expectTable,
   findColumn,
   findEncodingDoubt,
-  matchHeading,
   neededColumns,
   openText,
   type PrepareOptions,
@@ -27,6 +26,7 @@ import { listPickingFilters } from "./left-out.ts";
 import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
 import { isSameList } from "./same-list.ts";
 import { sortBallots } from "./sort-ballots.ts";
+import { listStoredReadings, type StoredReading } from "./stored-readings.ts";
 import { unlessRefused } from "./unless-refused.ts";
 import { type PreparedFile, toChoices } from "./write-record.ts";
 
@@ -42,11 +42,10 @@ export type JobTable = {
 export type RereadTable = PreparedFile & {
   /** A line above the heading has a value of a used column, as a misplaced ballot would. */
   readonly hasDataInTitle: boolean;
+  /** Ballots are void that today's reading would count. */
+  readonly hasVoidedBallots: boolean;
   readonly cells: Cells;
 };
-
-/** How a stored job's table may have been read differently from today. */
-type StoredReading = { readonly hasStarredTotals?: boolean; readonly hasUnreadTimes?: boolean };
 
 /**
  * Reads an original as the job says, or else as the table reader proposes. A draw's names may be saved in any way.
@@ -66,32 +65,25 @@ export async function rereadOriginal(
   const read = await reread(table, original, claimed);
   if (read !== undefined || encoding === undefined) return read;
 
-  const isOpen = await lacksEncoding(table, original, claimed);
+  const isOpen = await lacksEncoding(original, claimed);
   return isOpen ? await reread(table, original, claimed, encoding) : undefined;
 }
 
 /** Whether the reader has yet to state an original's encoding. A mistyped name states none. */
 export async function needsEncoding(
-  table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
   stated: string | undefined,
 ): Promise<boolean> {
   const opened = stated === undefined ? undefined : await openText(() => [], stated).catch(() => undefined);
-  return opened === undefined && (await lacksEncoding(table, original, claimed));
+  return opened === undefined && (await lacksEncoding(original, claimed));
 }
 
 /** Whether only the reader can say how an original is encoded. A stored job doesn't record one that was detected. */
-async function lacksEncoding(
-  { program, settings }: JobTable,
-  original: Uint8Array,
-  claimed: RecordedTable | undefined,
-): Promise<boolean> {
+async function lacksEncoding(original: Uint8Array, claimed: RecordedTable | undefined): Promise<boolean> {
   const doubt = await findEncodingDoubt(original);
   const recorded = claimed?.choices.encoding;
-  // A stored count found its candidates' names in any encoding, whichever it records.
-  const mayDiffer = takesCandidates(program) && /\P{ASCII}/u.test(settings.candidates ?? "");
-  return doubt !== undefined && (recorded === undefined || mayDiffer || !canAnswer(doubt, recorded));
+  return doubt !== undefined && (recorded === undefined || !canAnswer(doubt, recorded));
 }
 
 /** Reads the list that a draw got, as if that were its original. */
@@ -115,13 +107,8 @@ async function reread(
   claimed: RecordedTable | undefined,
   encoding?: string,
 ): Promise<RereadTable | undefined> {
-  // A stored job may lack every row with asterisks. Naming those rows tells the reader more than a refusal would.
-  const readings: readonly StoredReading[] = [
-    {},
-    { hasStarredTotals: true },
-    ...(claimed?.choices.time === undefined ? [] : [{ hasUnreadTimes: true }]),
-  ];
-  for (const reading of readings) {
+  const isEncodingKnown = encoding !== undefined || (await findEncodingDoubt(original)) === undefined;
+  for (const reading of [{}, ...listStoredReadings(table, claimed?.choices, isEncodingKnown)]) {
     const read = await unlessRefused(() => readAsClaimed(table, original, claimed, reading, encoding));
     const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;
     if ([read?.input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return read;
@@ -133,7 +120,7 @@ async function readAsClaimed(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
-  { hasStarredTotals, hasUnreadTimes }: StoredReading,
+  reading: StoredReading,
   encoding: string | undefined,
 ): Promise<RereadTable | undefined> {
   const { choices, stale = [] } = claimed ?? {};
@@ -145,8 +132,11 @@ async function readAsClaimed(
   // An answer that the job calls stale is still in the mapping, so the table reader decides that again.
   const { columns, where, ...format } = choices ?? {};
   const options = { ...format, ...Object.fromEntries(stale.map((name) => [name, undefined])), settings };
-  const stated = { ...options, encoding: encoding ?? options.encoding };
-  const cells = await readTable({ ...table, bytes: original, settings }, stated, hasStarredTotals);
+  const stated = { ...options, encoding: reading.encoding ?? encoding ?? options.encoding };
+  const read = await readTable({ ...table, bytes: original, settings }, stated, reading.hasStarredTotals);
+  const cells = reading.adjust ? reading.adjust(read) : read;
+  if (cells === undefined) return undefined;
+
   const isUnicode = [choices?.encoding, cells.source.known.encoding].some((name) => /^utf/i.test(name ?? ""));
   if (stale.includes("encoding") && !isUnicode) return undefined;
 
@@ -154,20 +144,13 @@ async function readAsClaimed(
   if (choices && mapping && !isRecordedAs(mapping, choices)) return undefined;
 
   const alwaysCopy = !equalBytes(original, table.bytes);
-  const timed = hasUnreadTimes ? withoutSpacedTimes(cells, choices?.time ?? "") : cells;
-  const { input } = prepareTable(timed, table.program, { ...options, mapping, alwaysCopy });
+  const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
   if (input === undefined) return undefined;
 
   // A voter could type a title's text, so only a candidate or a rank counts there.
   const isMisplaced = input.ballots?.hasBallotInTitle ?? hasDataInTitle(cells, input.report);
-  return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced };
-}
-
-/** A stored count may have voided a voter's ballots because it couldn't read `3:04:05 p. m.`. */
-function withoutSpacedTimes(table: Cells, column: string): Cells {
-  const place = table.columns.indexOf(matchHeading(column, table.columns));
-  const hide = (cell: string, at: number): string => (at === place && /[ap]\.?\s+m/i.test(cell) ? "?" : cell);
-  return { ...table, rows: table.rows.map((row) => ({ ...row, cells: row.cells.map(hide) })) };
+  const hasVoidedBallots = reading.voidsBallots === true;
+  return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced, hasVoidedBallots };
 }
 
 function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {

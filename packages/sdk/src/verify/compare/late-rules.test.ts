@@ -140,7 +140,7 @@ describe("IDs", () => {
     assert.equal(verdict, "linkTable");
   });
 
-  test("a stored count that couldn't read its times keeps its verdict", async () => {
+  test("a stored count that couldn't read its times fits its original, but says that it left out rows", async () => {
     const link = announce({ time: "Notes", ignore: [] });
     const write = (half: string) => `${VOTES}d,Ada,2027-01-05 3:04:05 ${half}\nd,Bo,2027-01-05 4:04:05 ${half}\n`;
     const stored = await packageLinkJob(
@@ -150,7 +150,9 @@ describe("IDs", () => {
     );
 
     const { verdict, facts } = await check(stored, link, write("p. m."));
-    assert.deepEqual([verdict, facts.tableSecondVotes], ["green", "0 replaced and 2 void, as in your table."]);
+    assert.match(verdict, /^rows were left out/);
+    assert.equal(facts.tableSecondVotes, "0 replaced and 2 void, as in your table.");
+    assert.equal((await check(stored, link, write("?"))).verdict, "green");
   });
 });
 
@@ -195,6 +197,27 @@ describe("a link without a mapping", () => {
     const ranking = { layout: "reversed", columns: ["Ada", "Bo", "Zoé"] } as const;
     const { verdict } = await run(UNMAPPED, grid, { mapping: { version: 1, columns: {}, ranking, ignore: [] } });
     assert.match(verdict, /\(1 is the worst rank\)/);
+  });
+});
+
+describe("a stored count without an encoding", () => {
+  const store = (link: LinkAnnouncement, ...names: readonly string[]): Promise<Package> =>
+    packageLinkJob(link, utf8(write(...names)));
+  const write = (...names: readonly string[]): string => VOTES + names.map((name, n) => `v${n},${name},\n`).join("");
+
+  test("fits an original that spells the candidates in several", async () => {
+    const link = { ...LINK, settings: { candidates: "Ada; Bo; Zoé; Иван", seats: "1" } };
+    const stored = await store(link, "Zoé", "Zoé", "Zoé", "Иван");
+    const mixed = ["Zo\xe9", "Zo\xc3\xa9", "Zo\x8e", "\xc8\xe2\xe0\xed"];
+
+    assert.equal((await check(stored, link, latin1(write(...mixed)))).verdict, "green");
+    assert.equal((await check(stored, link, latin1(write(...mixed.slice(1))))).verdict, "tableEncoding");
+  });
+
+  test("is no excuse for a job to lose the votes of a spelling", async () => {
+    const link = announce({ spellings: { Bo: ["Бо"] } });
+    const job = await packageLinkJob(link, utf8(write("Who")), { mapping: { ...link.mapping, confirmed: ["Who"] } });
+    assert.equal((await check(job, link, latin1(write("\xc1\xee")))).verdict, "tableEncoding");
   });
 });
 

@@ -146,7 +146,7 @@ async function compareTable(
   if (original !== undefined && verified === undefined && !isSentAsItIs) {
     if (published === undefined) return refused({ code: "tableUntrue" });
     if (isOwnCopy) return incomparable({ code: "ownCopy" });
-    if (await needsEncoding(table, published, claimed, encoding)) return incomparable({ code: "tableEncoding" });
+    if (await needsEncoding(published, claimed, encoding)) return incomparable({ code: "tableEncoding" });
     return refused({ code: claimed === undefined ? "tableUnrecorded" : "otherTable" });
   }
 
@@ -180,7 +180,7 @@ async function compareTable(
   const hasOtherValues = isReadingRequired && read !== undefined && hasUnannouncedValues(read, announced);
   const hasDropped = [claimed, verified].some((one) => one !== undefined && hasDroppedRows(one, announced, read));
   const doubts = [
-    hasDropped || hasOtherValues || read?.hasDataInTitle ? "tableRows" : undefined,
+    hasDropped || hasOtherValues || read?.hasDataInTitle || read?.hasVoidedBallots ? "tableRows" : undefined,
     listPickingFilters(choices).length > 0 ? "privateFilter" : undefined,
     getDoubt(),
   ] as const;
