@@ -11,6 +11,9 @@ const PREVIOUS_VERSIONS: Readonly<Record<string, readonly string[]>> = {
   "totals@1.3": ["1.2", "1.1"],
 };
 
+/** The version whose result a program gives for all data that the earlier one takes, and with all of its settings. */
+const EXTENDED_VERSIONS: Readonly<Record<string, string>> = { "draw@1.3": "1.2", "totals@1.3": "1.2" };
+
 /** How a copy for `totals` starts if its groups are currencies, and how it starts for version 1.1. */
 const CURRENCY_HEADING = utf8("currency,amount\n");
 const GROUP_HEADING = utf8("group,amount\n");
@@ -28,6 +31,13 @@ export async function listPreviousVersions(pkg: Package): Promise<readonly Packa
   const versions = PREVIOUS_VERSIONS[`${current.name}@${current.version}`] ?? [];
   const previous = versions.flatMap((version) => findProgram(`${current.name}@${version}`) ?? []);
   return await Promise.all(previous.map((program) => withProgram(pkg, program)));
+}
+
+/** Finds the earlier version whose announced rules a ready program keeps, because it only takes more data. */
+export function findExtendedVersion(sha256: string): Program | undefined {
+  const { name, version } = programOfHash(sha256) ?? {};
+  const earlier = EXTENDED_VERSIONS[`${name}@${version}`];
+  return earlier === undefined ? undefined : findProgram(`${name}@${earlier}`);
 }
 
 async function withProgram({ manifest, files }: Package, program: Program): Promise<Package> {

@@ -53,10 +53,14 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
   };
 }
 
-/** The SHA-256 of a job's rules as canonical JSON, without those for its table. */
-export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
+/**
+ * The SHA-256 of a job's rules as canonical JSON, without those for its table.
+ *
+ * @param source The SHA-256 of the program that was announced.
+ */
+export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw, source: string = job.program.sha256): Hex {
   const parts = Object.fromEntries(listRules(job).map(({ part, value }) => [part, value]));
-  return hashRuleParts(job.program.sha256, parts, draw);
+  return hashRuleParts(source, parts, draw);
 }
 
 /** The same from a program's SHA-256 and its rules by part. */

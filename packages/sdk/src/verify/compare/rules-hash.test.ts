@@ -54,6 +54,34 @@ test("published hashes never change", async () => {
   );
 });
 
+test("a hash of an earlier version is met by one that only takes more data", async () => {
+  const announce = async (program: string) => ({ rules: hashRules(await loadProgram({ program })).hash });
+  const load = (program: string, settings = {}) =>
+    loadProgram({ program, settings, files: { "t.csv": "group,amount\nAda,2\n" } });
+  const pkg = await load("totals");
+
+  assert.equal(await check(pkg, await announce("totals@1.2")), "");
+  assert.equal(
+    await check(pkg, await announce("totals@1.2"), "program"),
+    await check(pkg, await announce("totals"), "program"),
+  );
+  assert.match(await check(pkg, await announce("totals@1.1")), /^Not accepted/);
+  assert.match(await check(await load("totals@1.2"), await announce("totals")), /^Not accepted/);
+});
+
+test("a draw that adds up a buyer's rows doesn't meet a hash without that", async () => {
+  const load = (settings: Record<string, string>) =>
+    loadProgram({
+      program: "draw",
+      settings: { seed: "ab".repeat(32), from: "dice", ...settings },
+      files: { "t.csv": "name\nAda\nBo\n" },
+    });
+  const rules = hashRules(await loadProgram({ program: "draw@1.2" }, { rehearse: true })).hash;
+
+  assert.doesNotMatch(await check(await load({}), { rules }), /^Not accepted/);
+  assert.match(await check(await load({ twice: "add" }), { rules }), /^Not accepted/);
+});
+
 test("names the settings that the reader didn't require, and quotes only numbers", async () => {
   const pkg = await loadElection({ seats: "2", method: "scottish", "total-line": "data" });
   assert.equal(

@@ -1,6 +1,7 @@
 import { readDataNote } from "@quorate/core/internal";
 import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs/internal";
 import type { Hex } from "viem";
+import { findExtendedVersion } from "../../programs/previous-version.ts";
 import { getReadyProgram, type IdentifiedJob, listDecidingSettings, listRules } from "../../programs/rules/coverage.ts";
 import { listRunnableData } from "../../programs/rules/data-as-code.ts";
 import { isCurrentEngine } from "../../programs/rules/engines.ts";
@@ -56,9 +57,9 @@ export function compareRules(
   const isHashable = isWhole || program.kind === "ready";
   if (wanted !== undefined && !isHashable) return incomparable({ code: "rulesHiddenFiles" });
 
-  const isUnnamed = differsOnlyInTable(getRulesHash(job), wanted);
-  const announced = isUnnamed ? undefined : findAnnouncedDraw(shown);
-  const base = getRulesHash(job, announced);
+  // A link runs with its own version. A hash doesn't show its version, so its job may have run after an upgrade.
+  const extended = linked === undefined ? findExtendedVersion(program.sha256) : undefined;
+  const { base, announced } = findBaseHash(job, findAnnouncedDraw(shown), extended?.sha256, wanted);
   const hasTable = isWhole && program.kind === "ready";
   const choices = hasTable ? readChoices(job).choices : {};
   const isReadingHidden = !isWhole && readDataNote(job) !== undefined;
@@ -74,6 +75,20 @@ export function compareRules(
 
   const { requester = announced?.requester, draw = announced?.name } = accepts;
   return { ...found, tableCoverage, accepts: { ...accepts, rules: wanted, program: program.sha256, requester, draw } };
+}
+
+/** Of the hashes that a job meets, finds the one that the reader has, apart from its table. Default: the strictest. */
+function findBaseHash(
+  job: IdentifiedJob,
+  draw: AnnouncedDraw | undefined,
+  earlierSource: string | undefined,
+  wanted: string | undefined,
+): { readonly base: Hex; readonly announced: AnnouncedDraw | undefined } {
+  const own = { base: getRulesHash(job, draw), announced: draw };
+  const all = [job.program.sha256, ...(earlierSource === undefined ? [] : [earlierSource])].flatMap((source) =>
+    [undefined, draw].map((announced) => ({ base: getRulesHash(job, announced, source), announced })),
+  );
+  return all.find(({ base }) => differsOnlyInTable(base, wanted)) ?? own;
 }
 
 /** The draw that a job claims to be. The check of its seed decides whether it is. */

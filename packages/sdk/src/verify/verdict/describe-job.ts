@@ -94,7 +94,6 @@ function describeProgram(program: IdentifiedProgram, { programs, readyProgram }:
   }
 }
 
-/** On one line, and quoted so that one value can't pass for two, or for a line of the verdict. */
 /** A ready program's settings have the names that people type, such as `winners` for `seats`. */
 function listArguments(program: Extract<IdentifiedProgram, { args: unknown }>): readonly string[] {
   const ready = program.kind === "ready" ? programOfHash(program.sha256) : undefined;
@@ -103,6 +102,7 @@ function listArguments(program: Extract<IdentifiedProgram, { args: unknown }>): 
   return program.args.map((argument) => argument.replace(/^[^=]+(?==)/, (name) => getSettingName(ready, name)));
 }
 
+/** On one line, and quoted so that one value can't pass for two, or for a line of the verdict. */
 function quoteAll(values: readonly string[]): string {
   return values.map((value) => (/^[\w=.,:/@+-]+$/.test(value) ? value : visibleText(JSON.stringify(value)))).join(" ");
 }
