@@ -1,4 +1,5 @@
 import { look, openPhone } from "../support/phone.ts";
+import { restrictBrowser } from "../support/restricted.ts";
 import { expect, test } from "./fixtures.ts";
 
 const EXPORT = "Email,1,2,Shares\na@x.org,Bela (7),Ada,1\nb@x.org,Bela (7),Ada,40\nc@x.org,Ada,Bela,3\n";
@@ -28,10 +29,14 @@ test("a link's count goes on with another spelling and a new column, and readers
   await organizer.leave();
 
   const reader = await openPhone(visit, { language: "de" });
+  await restrictBrowser(reader.context);
   await reader.open(link);
   await expect(reader.page.getByText('"Bela (7)" zählt als "Bela"').first()).toBeVisible();
   await expect(reader.page.getByText('"Shares" könnte ein Gewicht sein').first()).toBeVisible();
   await expect(reader.page.getByText('Nicht angekündigte Spalten: "Shares"')).toBeVisible();
+
+  await expect(reader.page.getByText("Bela hat genug Stimmen und ist gewählt.")).toBeVisible();
+  await look(reader.page, "link-late-rounds");
 
   await reader.press("Die angekündigten Regeln");
   await reader.press("Alle weiteren Regeln");

@@ -1,6 +1,6 @@
 import type { BrowserContext } from "@playwright/test";
 
-/** Makes a profile deny all storage, and lack the APIs that came after iOS 16, in its pages and workers. */
+/** Makes a profile deny all storage, and lack the APIs that came after iOS 16 or Chrome 111, in its pages and workers. */
 export async function restrictBrowser(context: BrowserContext): Promise<void> {
   await context.addInitScript(denyStorage);
   await context.addInitScript(removeNewerApis);
@@ -28,6 +28,7 @@ function removeNewerApis(): void {
     [URL, "canParse parse"],
     [URLSearchParams.prototype, "size"],
     [AbortSignal, "any"],
+    [Array, "fromAsync"],
     [Object, "groupBy"],
     [Map, "groupBy"],
     [Promise, "withResolvers try"],
