@@ -1,4 +1,5 @@
 import type { ProgramColumn } from "@quorate/programs/internal";
+import { splitWords } from "./internal/cells/cell-shapes.ts";
 import type { Table } from "./types.ts";
 
 /** Maps each of a program's columns to a column of the table. */
@@ -26,10 +27,7 @@ export function sentColumns(
 
 /** Only the words, each surrounded by spaces. */
 function words(text: string): string {
-  return ` ${text
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}]+/gu, " ")
-    .trim()} `;
+  return ` ${splitWords(text).join(" ")} `;
 }
 
 /** The column that a program reads under a heading in lowercase, which may be one of a numbered series. */

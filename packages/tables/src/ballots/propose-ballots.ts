@@ -129,7 +129,7 @@ function findByCells(
   });
   if (list !== undefined) return otherList ? undefined : { columns: {}, ranking: proposeList(table, list.name) };
 
-  const ranks = columns.filter((column) => hasChoices(column, candidates)).map(({ name }) => name);
+  const ranks = columns.filter((column) => hasChoices(column, candidates));
   if (ranks.length === 0 && candidates.length > 0 && table.rows.length > 0)
     throw new TableProblem(
       "no column has the candidates in its cells, and none is headed by one; check their names, or give each rank or each candidate one column",
@@ -141,9 +141,22 @@ function findByCells(
       `"${numbering.name}" seems to give each rank its own line; pivot the table, so that each ballot has one line, and each rank a column`,
     );
 
-  // A form may ask about several offices with the same candidates.
-  const questions = new Set(listLabels(table, ranks).map(getQuestion));
-  return questions.size === 1 ? { columns: Object.fromEntries(ranks.map((name, n) => [n + 1, name])) } : undefined;
+  const office = findOffice(table, ranks, candidates);
+  return office && { columns: Object.fromEntries(office.map(({ name }, n) => [n + 1, name])) };
+}
+
+/** A form may ask about several offices, for which the same people stand. It's the one with the most of the candidates. */
+function findOffice(table: Cells, ranks: readonly Column[], candidates: readonly string[]): Column[] | undefined {
+  const names = ranks.map(({ name }) => name);
+  const questions = listLabels(table, names).map(getQuestion);
+  const readChoice = createChoiceReader(candidates);
+
+  const offices = Array.from(Map.groupBy(ranks, (_, n) => questions[n]).values(), (columns) => {
+    const named = new Set(columns.flatMap(({ cells }) => cells.map(readChoice)));
+    return { columns, count: candidates.filter((name) => named.has(name)).length };
+  });
+  const [first, second] = offices.sort((a, b) => b.count - a.count);
+  return first?.count === second?.count ? undefined : first?.columns;
 }
 
 /** Whether a column goes like 1, 2, 1, 2, 3. */

@@ -34,7 +34,7 @@ test("a column whose filter is removed is ignored, unless it's read", () => {
 
 test("one filter is made public, under its own spelling, and the screen shows that", () => {
   const listPrivate = (mapping: TableMapping) =>
-    review.view(mapping).columns.flatMap(({ name, filter, isPrivate }) => (filter && isPrivate ? name : []));
+    review.view(mapping).columns.flatMap(({ name, filter }) => (filter && filter.public !== true ? name : []));
   assert.deepEqual(listPrivate(MAPPING), ["Status"]);
 
   const changed = review.setPublic(review.setPublic(MAPPING, "Shop", false), "Status", true);

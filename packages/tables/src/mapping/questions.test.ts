@@ -167,6 +167,10 @@ test("a layout that can't be read is refused with its cause, and several offices
 
   const offices = "Chair [A],Chair [B],Clerk [A],Clerk [B]/Ada Lind,Bo Marsh,Bo Marsh,Ada Lind";
   assert.partialDeepStrictEqual((await open("stv", offices)).doubts, [{ option: "column", column: "1" }]);
+
+  const { input } = await open("stv", `${offices}/Ada Lind,Bo Marsh,Cy Okoro,Ada Lind`);
+  assert.deepEqual(input?.mapping.columns, { 1: "Clerk [A]", 2: "Clerk [B]" });
+  assert.partialDeepStrictEqual(input.questions, [{ kind: "guess", column: "Clerk [A]" }]);
 });
 
 test("unused addresses are asked about where a program could pay them, and repeated voters in any count", async () => {

@@ -13,11 +13,10 @@ import { createValueCounter, type ValueCounts } from "./count-values.ts";
 import { setFilter, setPublic } from "./edit-filters.ts";
 import { findFinalTotal, withoutStatedTotal } from "./final-total.ts";
 import { groupByReason, type LeftOutRows, listFilteredRows } from "./left-out-rows.ts";
-import { listOtherValues } from "./private-filters.ts";
 import { proposeMapping } from "./propose.ts";
 import { listAssumptions, type Question } from "./questions.ts";
 import { assignRole, ignoreRest, LAYOUTS, listRoles, respell } from "./roles.ts";
-import { listCells } from "./row-filter.ts";
+import { listCells, toRowFilter } from "./row-filter.ts";
 import type { RowFilter, RowFilters, TableMapping } from "./types.ts";
 
 const SHOWN_ROWS = 3;
@@ -31,8 +30,6 @@ export type ReviewedColumn = ValueCounts & {
   readonly keep?: readonly string[] | undefined;
   /** Its whole filter, as the mapping has it. */
   readonly filter?: RowFilter | undefined;
-  /** A job would name lines instead of its filter's values. */
-  readonly isPrivate?: boolean | undefined;
 };
 
 /** What to show of a mapping before the user accepts it. */
@@ -133,7 +130,6 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
           role: roles.get(column.name) ?? "ignore",
           keep: filters.get(column.name)?.keep,
           filter: filters.get(column.name),
-          isPrivate: filters.get(column.name)?.public !== true,
         })),
         roles: listChoices(needed, mapping, isElection),
         open: needed.filter(isOpen),
@@ -148,7 +144,7 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
     setFilter: (mapping, column, keep) => setFilter(cells, mapping, column, keep),
     setPublic: (mapping, column, isPublic) => setPublic(cells, mapping, column, isPublic),
     exclude: (mapping, column, values) =>
-      setFilter(cells, mapping, column, listOtherValues(listCells(cells, column), values)),
+      setFilter(cells, mapping, column, toRowFilter(values, listCells(cells, column)).skip),
   };
 }
 

@@ -18,7 +18,10 @@ export function createRowFilter({ keep, skip }: RowFilter): Judge {
 }
 
 /** Makes a filter that keeps some of a column's values, and knows all others. */
-export function toRowFilter(keep: readonly string[], values: readonly string[]): RowFilter {
+export function toRowFilter(
+  keep: readonly string[],
+  values: readonly string[],
+): Record<"keep" | "skip", readonly string[]> {
   const judge = createRowFilter({ keep });
   return { keep, skip: [...new Set(values)].filter((value) => judge(value) === "skip") };
 }

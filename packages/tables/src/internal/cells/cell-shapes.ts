@@ -43,14 +43,12 @@ export function isPlaceholder(text: string): boolean {
   return PLACEHOLDER.test(text);
 }
 
-/** Headings that aren't anybody's name. All but the amounts say whose row it is. */
+/** Headings that aren't anybody's name. */
 const HEADING =
-  /^(?:names?|namen|(?:sur|nick|user|file|first|last|full|vor|nach|familien|kunden)name|nom|nombre|naam|e?mail|id|nr|address(?:es)?|adresse|accounts?|wallets?|participants?|entrants?|attendees?|recipients?|teilnehmer(?:innen)?|url|(?:personal|kunden)(?:nummer|nr))$/;
-const AMOUNT_HEADING = /^(?:amount|betrag)$/;
-/** Words that appear in headings, but may also appear in rows: those for people, and all others. */
-const PERSON_PART = /^(?:person|member|employee|student|customer|candidate|voter|donor|bidder|street|phone|telefon)$/;
+  /^(?:names?|namen|(?:sur|nick|user|file|first|last|full|vor|nach|familien|kunden)name|nom|nombre|naam|e?mail|id|nr|address(?:es)?|adresse|accounts?|wallets?|participants?|entrants?|attendees?|recipients?|teilnehmer(?:innen)?|url|amount|betrag|(?:personal|kunden)(?:nummer|nr))$/;
+/** Words that appear in headings, but may also appear in rows. */
 const HEADING_PART =
-  /^(?:e|first|second|last|full|given|family|group|gruppe|team|class|klasse|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
+  /^(?:person|member|employee|student|customer|candidate|voter|donor|bidder|street|phone|telefon|e|first|second|last|full|given|family|group|gruppe|team|class|klasse|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
 
 /** Splits text into lowercase words and numbers. */
 export function splitWords(text: string): readonly string[] {
@@ -59,15 +57,14 @@ export function splitWords(text: string): readonly string[] {
 
 /** Whether a cell says by itself that it's a heading: `Name`, `E-mail address`, `first_name`. */
 export function isHeadingWord(text: string): boolean {
-  return isMadeOfHeadingWords(text) && splitWords(text).some((word) => HEADING.test(word) || AMOUNT_HEADING.test(word));
+  return isMadeOfHeadingWords(text) && splitWords(text).some((word) => HEADING.test(word));
 }
 
 /** Whether a cell could be a heading by its words: `Price` could, although it's also a surname. */
 export function isMadeOfHeadingWords(text: string): boolean {
   if (text.length > 60 || /@|^no\s/i.test(text)) return false;
   const words = splitWords(text);
-  const kinds = [HEADING, AMOUNT_HEADING, PERSON_PART, HEADING_PART];
-  return words.length > 0 && words.every((word) => kinds.some((kind) => kind.test(word)));
+  return words.length > 0 && words.every((word) => HEADING.test(word) || HEADING_PART.test(word));
 }
 
 const ORDINALS = [

@@ -13,6 +13,7 @@ import {
   isNumeric,
   overlaps,
 } from "./describe-columns.ts";
+import { listRanks } from "./ranking-grid.ts";
 
 /** The state of matching a program's columns to a table's. */
 type Matching = {
@@ -43,11 +44,10 @@ export function chooseColumns(
   chosen: ColumnChoice,
   reserved: readonly string[],
 ): { readonly choice: ColumnChoice; readonly doubt?: TableDoubt | undefined } {
-  const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
   const matching: Matching = {
     columns: describeColumns(table),
     plain: needed.filter(({ seriesUpTo }) => seriesUpTo === undefined),
-    ranks: Array.from({ length: maxRank }, (_, n) => String(n + 1)),
+    ranks: listRanks(needed),
     isHeadless: table.source.known.headerLine === 0,
     reserved,
     choice: new Map(Object.entries(chosen)),

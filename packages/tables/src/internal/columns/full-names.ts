@@ -1,5 +1,6 @@
 import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
+import { listCells } from "../../mapping/row-filter.ts";
 import type { Cells } from "../../read-table.ts";
 import { isSameColumn } from "../cells/cell-shapes.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
@@ -57,8 +58,8 @@ export function findFullName(table: Cells, needed: readonly ProgramColumn[], cho
       own,
       free.filter((name) => name !== own),
     );
-    const isNeeded = pair !== undefined && !hasAmounts && hasNamesakes(table, own);
-    return isNeeded ? { [wanted.name]: pair.join("+") } : {};
+    const hasNamesakes = new Set(listCells(table, own)).size < table.rows.length;
+    return pair !== undefined && !hasAmounts && hasNamesakes ? { [wanted.name]: pair.join("+") } : {};
   }
 
   // A heading may say whose they are, as in `Attendee first name`.
@@ -68,9 +69,4 @@ export function findFullName(table: Cells, needed: readonly ProgramColumn[], cho
 
   // Amounts may just as well belong to a department or a day.
   return hasAmounts && labels.length > 2 ? {} : { [wanted.name]: parts.flat().join("+") };
-}
-
-function hasNamesakes({ columns, rows }: Cells, column: string): boolean {
-  const place = columns.indexOf(column);
-  return new Set(rows.map(({ cells }) => cells[place]?.trim())).size < rows.length;
 }

@@ -1,3 +1,4 @@
+import { listCells } from "../../mapping/row-filter.ts";
 import type { Cells } from "../../read-table.ts";
 import { isCurrency, numberIn } from "../cells/numbers.ts";
 import { TableProblem } from "../formats/split-csv.ts";
@@ -29,11 +30,9 @@ const DIRECTIONS: readonly RegExp[] = [
  *
  * @throws TableProblem
  */
-export function requireComparable({ columns, rows }: Cells, used: readonly UsedColumn[]): void {
-  const cellsOf = (column: string): readonly string[] => {
-    const place = columns.indexOf(column);
-    return rows.map(({ cells }) => cells[place]?.trim() ?? "");
-  };
+export function requireComparable(table: Cells, used: readonly UsedColumn[]): void {
+  const { columns, rows } = table;
+  const cellsOf = (column: string): readonly string[] => listCells(table, column);
   /** Two lines with the same key but different values. */
   const findConflict = (values: readonly string[], keys?: readonly string[]): string | undefined => {
     const first = new Map<string, number>();

@@ -124,7 +124,7 @@ function describeUse({ couldBe }: Unused): string {
     case "weight":
       return "Do these numbers matter, such as tickets, weights or amounts?";
     case "filter":
-      return "Does this decide which rows count, or whether money goes in or out? Then filter by it.";
+      return "Does this decide which rows count? Then filter by it. If it says whether money goes in or out, give the amounts their signs in the file.";
     case "voter":
       return "Does this say who voted? Without such a column, a second vote counts too.";
     case "account":
@@ -135,7 +135,7 @@ function describeUse({ couldBe }: Unused): string {
 }
 
 function Filter({ column, shown: { mapping, review }, onEdit }: Props): ReactNode {
-  const { name, keep = [], values, isPrivate, isPartial } = column;
+  const { name, keep = [], values, filter, isPartial } = column;
   const [search, setSearch] = useState("");
   const judge = createRowFilter({ keep });
   const setKept = (value: string, isKept: boolean): void => {
@@ -169,7 +169,10 @@ function Filter({ column, shown: { mapping, review }, onEdit }: Props): ReactNod
       <p className="soft">
         {`A public filter is part of the announcement, and reveals ${listFilterValues(column)} to providers and readers. Keep it private if that identifies people.`}
       </p>
-      <Checkbox isSelected={!isPrivate} onChange={(isPublic) => onEdit(review.setPublic(mapping, name, isPublic))}>
+      <Checkbox
+        isSelected={filter?.public === true}
+        onChange={(isPublic) => onEdit(review.setPublic(mapping, name, isPublic))}
+      >
         Make this filter public
       </Checkbox>
     </div>
