@@ -37,7 +37,8 @@ export { type AmbiguityOptions, describeAmbiguity, resolveAmbiguities } from "./
 export type { AskAboutTable, ConfirmMapping, FileReport, OptionSpelling } from "./load/types.ts";
 export * from "./node.ts";
 export { withDrawnSeed } from "./programs/seed-placeholders.ts";
-export { ADVISE_SIGNS, describeQuestion, quoteText } from "./programs/tables/open-questions.ts";
+export { ADVISE_SIGNS, describeQuestion } from "./programs/tables/open-questions.ts";
+export { quoteText } from "./programs/tables/quote.ts";
 export { fileCheckStore } from "./queries/checks/file-check-store.ts";
 export type { StartCheckParameters } from "./queries/checks/types.ts";
 export { type FileQueryStoreOptions, fileQueryStore } from "./queries/storage/file-query-store.ts";

@@ -47,7 +47,8 @@ const optionsSchema = withNames(RUN_OPTIONS).extend({ confirmPlan: callback, onP
  * first. After a crash or an abort, the same call continues, and pays for no job twice.
  *
  * @throws FatalError `INVALID_OPTIONS`, `LINK_INVALID`, `LINK_RULES_DIFFER`, `LINK_FULL`, `TABLE_UNREADABLE`,
- *   `USAGE_PROGRAM` for an open question about the table, `RUN_DECLINED`; RetryableError `LINK_NOT_FOUND`; what `runJob` throws.
+ *   `USAGE_PROGRAM` for an open question about the table, `RUN_DECLINED`; RetryableError `LINK_NOT_FOUND`; what
+ *   `runJob` throws.
  */
 export async function runLink(
   client: JobClient,

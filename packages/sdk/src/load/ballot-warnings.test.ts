@@ -45,3 +45,8 @@ test("second votes are said to count if a table has other columns, and none iden
   assert.equal(await warn(text, { columns: { 1: "1" }, unique: "Email" }), "");
   assert.equal(await warn("1\nAda\nBela\n"), "");
 });
+
+test("an ID that most rows share is named even once it's confirmed", async () => {
+  const mapping = { columns: { 1: "1" }, unique: "ID", confirmed: ["desk"] };
+  assert.match(await warn("ID,1\ndesk,Ada\ndesk,Ada\nb,Bela\n", mapping), /2 of 3 rows have the ID "desk"/);
+});

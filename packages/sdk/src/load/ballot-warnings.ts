@@ -2,8 +2,8 @@
 import type { Package } from "@quorate/core";
 import { nativeFormat, type Program, takesCandidates } from "@quorate/programs/internal";
 import { createRowFilter } from "@quorate/tables/internal";
-import { quoteText } from "../programs/tables/open-questions.ts";
-import { quote } from "../programs/tables/quote.ts";
+import { describeQuestion } from "../programs/tables/open-questions.ts";
+import { quote, quoteText } from "../programs/tables/quote.ts";
 import { areBallotsSorted, canShowBallots } from "../programs/tables/sort-ballots.ts";
 import type { PreparedFile } from "../programs/tables/write-record.ts";
 import type { OptionSpelling } from "./types.ts";
@@ -54,6 +54,7 @@ export function listBallotWarnings(file: string, { input }: PreparedFile): reado
   };
   const unforeseen = filtered.filter(isUnforeseen).flatMap(({ lines }) => lines);
 
+  const { sharedId } = ballots;
   const countsSecondVotes = mapping.unique === undefined && mapping.ignore.length > 0;
   const hasNoValidBallot = ballots.firstChoices.every(({ count }) => count === 0);
   const texts = ballots.otherTexts.slice(0, MAX_TEXTS).map(({ text, count }) => `${quoteText(text)} (${count})`);
@@ -64,6 +65,7 @@ export function listBallotWarnings(file: string, { input }: PreparedFile): reado
     ...(countsSecondVotes
       ? [`${file}: every row counts, even a voter's second one, since no column is "unique".`]
       : []),
+    ...(sharedId === undefined ? [] : [`${file}: ${describeQuestion({ kind: "sharedId", ...sharedId })}`]),
     ...describe(
       ballots.otherLines,
       `other text than a candidate or a rank: ${commonest}. The job only gets a mark in its place.`,

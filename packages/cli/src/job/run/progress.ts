@@ -1,7 +1,6 @@
 // Displays a run's events: a few live lines in a terminal, a line per stage in a log, and every step with --verbose.
 
-import type { Address, Hex } from "@quorate/core/internal";
-import { oneLine } from "@quorate/core/internal";
+import { type Address, type Hex, oneLine } from "@quorate/core/internal";
 import {
   type AttemptOutcome,
   getJobCost,

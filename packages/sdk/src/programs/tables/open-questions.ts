@@ -2,7 +2,7 @@
 import { FatalError } from "@quorate/core";
 import { BALLOT_MARKS } from "@quorate/programs/internal";
 import { type Question, type TableMapping, withConfirmed, withExemptId, withSpelling } from "@quorate/tables/internal";
-import { quote } from "./quote.ts";
+import { quote, quoteText } from "./quote.ts";
 import { getFormatOptions } from "./record.ts";
 import { hasGarbledNames, type PreparedFile } from "./write-record.ts";
 
@@ -14,7 +14,6 @@ export const ADVISE_STATING =
 export const ADVISE_SIGNS = "If it says whether money goes in or out, give the amounts their signs in the file.";
 
 const MAX_LISTED = 12;
-const MAX_QUOTED = 80;
 
 const USES = {
   weight: "has numbers. They could be tickets, weights, amounts or IDs",
@@ -103,11 +102,6 @@ function describeResembled(meaning: string): string {
   return /^\d+$/.test(meaning) ? `It could mean ${meaning}.` : `It resembles ${quote(meaning)}.`;
 }
 
-/** Quotes the start of what a voter wrote. */
-export function quoteText(text: string): string {
-  return quote(text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text);
-}
-
 function adviseOn(question: Question, { columns, ranking, exemptIds = [] }: TableMapping): string {
   switch (question.kind) {
     case "unused": {
@@ -130,7 +124,7 @@ function adviseOn(question: Question, { columns, ranking, exemptIds = [] }: Tabl
     }
     case "direction":
       if (ranking === undefined) return 'If it\'s the worst, reverse the order of the ranks in "columns".';
-      return `The mapping has "layout": "${ranking?.layout}". Write "ranks" if 1 is the best, or "reversed" if it's the worst.`;
+      return `The mapping has "layout": "${ranking.layout}". Write "ranks" if 1 is the best, or "reversed" if it's the worst.`;
     case "public":
       return ADVISE_STATING;
     case "noColumn":

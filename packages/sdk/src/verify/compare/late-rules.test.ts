@@ -215,8 +215,9 @@ describe("a stored count without an encoding", () => {
   });
 
   test("is no excuse for a job to lose the votes of a spelling", async () => {
-    const link = announce({ spellings: { Bo: ["Бо"] } });
-    const job = await packageLinkJob(link, utf8(write("Who")), { mapping: { ...link.mapping, confirmed: ["Who"] } });
+    const spellings = { Bo: ["Бо"] };
+    const link = announce({ spellings });
+    const job = await packageLinkJob(link, utf8(write("Who")), add({ spellings, confirmed: ["Who"] }));
     assert.equal((await check(job, link, latin1(write("\xc1\xee")))).verdict, "tableEncoding");
   });
 });

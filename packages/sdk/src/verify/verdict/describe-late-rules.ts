@@ -1,5 +1,5 @@
 // These go into a verdict's first sentence, so the organizer's texts are quoted, short and few.
-import { quote } from "../../programs/tables/quote.ts";
+import { quoteText } from "../../programs/tables/quote.ts";
 import type { CaveatData, LateRule } from "../findings.ts";
 import type { TableWording } from "../wording/tables.ts";
 import { describeSpelling } from "./describe-reading.ts";
@@ -45,5 +45,5 @@ function joinFirst(items: readonly string[], { more }: TableWording): string {
 }
 
 function quoteStart(text: string): string {
-  return quote(text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text);
+  return quoteText(text, MAX_QUOTED);
 }
