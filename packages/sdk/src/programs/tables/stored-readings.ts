@@ -1,8 +1,7 @@
 // The ways in which an earlier release read an original. A check only tries them if today's doesn't yield the job's data.
-import { nameKey, splitNames, takesCandidates } from "@quorate/programs";
+import { nameKey, type Program, splitNames, takesCandidates } from "@quorate/programs";
 import { type Cells, createDecoder, matchHeading } from "@quorate/tables/internal";
 import type { TableChoices } from "./record.ts";
-import type { JobTable } from "./reread.ts";
 
 /** How a stored job's table may have been read differently from today. */
 export type StoredReading = {
@@ -27,7 +26,7 @@ const BEYOND_ASCII = /\P{ASCII}/u;
 
 /** @param isEncodingKnown Whether the original shows its encoding, or the reader states it. */
 export function listStoredReadings(
-  { program, settings }: JobTable,
+  { program, settings }: { readonly program: Program; readonly settings: Readonly<Record<string, string>> },
   choices: TableChoices = {},
   isEncodingKnown: boolean,
 ): readonly StoredReading[] {
