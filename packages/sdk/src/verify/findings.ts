@@ -93,7 +93,14 @@ export type CaveatData = Plain<
 };
 
 /** What is wrong with the way that a table became a job's data. */
-export type TableDoubt = "tableGuessed" | "tableChosen" | "tableTotals" | "tableUnsafe" | "tableRows" | "privateFilter";
+export type TableDoubt =
+  | "tableGuessed"
+  | "tableChosen"
+  | "tableTotals"
+  | "tableUnsafe"
+  | "tableAmbiguous"
+  | "tableRows"
+  | "privateFilter";
 
 /** A rule that wasn't announced, and that changes how ballots or rows are read. */
 export type LateRule = Coded<{

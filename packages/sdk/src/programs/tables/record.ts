@@ -53,7 +53,7 @@ export type RecordedTable = {
   readonly exemptRows?: number | undefined;
   /** How many rows are empty in the column of voters. Each counts. */
   readonly rowsWithoutId?: number | undefined;
-  /** Its stated encoding may have turned a candidate's name on some ballot into other text. */
+  /** Its stated encoding may have turned a candidate's name or a value that a filter keeps into other text. */
   readonly hasGarbledNames?: true | undefined;
 };
 

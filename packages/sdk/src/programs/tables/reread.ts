@@ -28,7 +28,7 @@ import { isSameList } from "./same-list.ts";
 import { sortBallots } from "./sort-ballots.ts";
 import { listStoredReadings, type StoredReading } from "./stored-readings.ts";
 import { unlessRefused } from "./unless-refused.ts";
-import { type PreparedFile, toChoices } from "./write-record.ts";
+import { hasGarbledNames, type PreparedFile, toChoices } from "./write-record.ts";
 
 /** A data file of a job that ran a ready program. */
 export type JobTable = {
@@ -42,8 +42,8 @@ export type JobTable = {
 export type RereadTable = PreparedFile & {
   /** A line above the heading has a value of a used column, as a misplaced ballot would. */
   readonly hasDataInTitle: boolean;
-  /** Ballots are void that today's reading would count. */
-  readonly hasVoidedBallots: boolean;
+  /** The same rules also allow a reading that may give other data. */
+  readonly isAmbiguous: boolean;
   readonly cells: Cells;
 };
 
@@ -134,9 +134,10 @@ async function readAsClaimed(
   const options = { ...format, ...Object.fromEntries(stale.map((name) => [name, undefined])), settings };
   const stated = { ...options, encoding: reading.encoding ?? encoding ?? options.encoding };
   const read = await readTable({ ...table, bytes: original, settings }, stated, reading.hasStarredTotals);
-  const cells = reading.adjust ? reading.adjust(read) : read;
-  if (cells === undefined) return undefined;
+  const stored = reading.adjust ? reading.adjust(read) : { cells: read, isAmbiguous: false };
+  if (stored === undefined) return undefined;
 
+  const { cells } = stored;
   const isUnicode = [choices?.encoding, cells.source.known.encoding].some((name) => /^utf/i.test(name ?? ""));
   if (stale.includes("encoding") && !isUnicode) return undefined;
 
@@ -149,8 +150,10 @@ async function readAsClaimed(
 
   // A voter could type a title's text, so only a candidate or a rank counts there.
   const isMisplaced = input.ballots?.hasBallotInTitle ?? hasDataInTitle(cells, input.report);
-  const hasVoidedBallots = reading.voidsBallots === true;
-  return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced, hasVoidedBallots };
+  // A job could leave out its encoding, in the hope that readers state the one that loses a candidate's votes.
+  const losesVotes = encoding !== undefined && input.ballots !== undefined && hasGarbledNames(input, options);
+  const isAmbiguous = stored.isAmbiguous || losesVotes;
+  return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced, isAmbiguous };
 }
 
 function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {

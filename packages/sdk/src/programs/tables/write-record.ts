@@ -1,6 +1,12 @@
 // Decides what a job says about its tables. Providers read it, so it has no private value, and no hash of one.
 import { normalizeName, splitNames } from "@quorate/programs/internal";
-import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables/internal";
+import {
+  createRowFilter,
+  LEFT_OUT_REASONS,
+  type PreparedTable,
+  type PrepareOptions,
+  type RowFilter,
+} from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import {
   getFormatOptions,
@@ -58,13 +64,30 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
   };
 }
 
-/** Whether a ballot's other text is an announced name or spelling, but for its letters beyond ASCII. */
-export function hasGarbledNames({ ballots, mapping }: PreparedFile["input"], { settings }: PrepareOptions): boolean {
+/** Whether a ballot's other text or a filtered value is an announced one, but for its letters beyond ASCII. */
+export function hasGarbledNames(input: PreparedFile["input"], { settings }: PrepareOptions): boolean {
+  const { ballots, mapping, filtered = [] } = input;
   const listSkeletons = (texts: readonly string[]): readonly string[] =>
     texts.filter((text) => /\P{ASCII}/u.test(text)).map((text) => text.replace(/\P{ASCII}|\s/gu, "").toLowerCase());
+  const resembles = (texts: readonly string[], announced: readonly string[]): boolean => {
+    const known = new Set(listSkeletons(announced));
+    return listSkeletons(texts).some((text) => known.has(text));
+  };
 
-  const known = listSkeletons([...splitNames(settings?.candidates), ...Object.values(mapping.spellings ?? {}).flat()]);
-  return listSkeletons(ballots?.otherTexts.map(({ text }) => text) ?? []).some((text) => known.includes(text));
+  const dropped = filtered.map(({ value = "" }) => value);
+  const dropsKeptValue = Object.values(mapping.where ?? {}).some(({ keep, skip = [], public: isPublic }) => {
+    const judge = createRowFilter({ keep, skip });
+    return (
+      isPublic &&
+      resembles(
+        dropped.filter((value) => judge(value) === "new"),
+        keep,
+      )
+    );
+  });
+
+  const names = [...splitNames(settings?.candidates), ...Object.values(mapping.spellings ?? {}).flat()];
+  return dropsKeptValue || resembles(ballots?.otherTexts.map(({ text }) => text) ?? [], names);
 }
 
 function describeBallots({

@@ -20,6 +20,8 @@ const LINK: LinkAnnouncement = { ...ELECTION, settings: { candidates: "Ada; Bo; 
 const UNMAPPED: LinkAnnouncement = { ...LINK, mapping: undefined };
 const VOTES = "ID,First,Notes\na,Ada,\nb,Ada,\nc,Bo,\n";
 
+const AMBIGUOUS = /can also be read in another way$/;
+
 type Table = string | Uint8Array;
 
 const toBytes = (table: Table): Uint8Array => (typeof table === "string" ? utf8(table) : table);
@@ -33,10 +35,16 @@ const forge = (pkg: Package, from: string | RegExp, to: string): Package =>
   withDataNote(pkg, readDataNote(pkg)?.replace(from, to));
 
 /** @returns The refusal's code, or the caveats' clauses and the lines about the table. */
-async function check(pkg: Package, announcement: LinkAnnouncement, table?: Table, by: "link" | "hash" = "link") {
+async function check(
+  pkg: Package,
+  announcement: LinkAnnouncement,
+  table?: Table,
+  by: "link" | "hash" = "link",
+  encoding?: string,
+) {
   const { chainId, market, requester } = announcement;
   const job = { chainId, market, requester, pkg, program: identifyProgram(pkg), isWhole: true };
-  const accepts = { chainId, market, table: table === undefined ? undefined : toBytes(table) };
+  const accepts = { chainId, market, table: table === undefined ? undefined : toBytes(table), encoding };
   const found = await compareJob(
     job,
     by === "link"
@@ -140,7 +148,7 @@ describe("IDs", () => {
     assert.equal(verdict, "linkTable");
   });
 
-  test("a stored count that couldn't read its times fits its original, but says that it left out rows", async () => {
+  test("a stored count that couldn't read its times fits its original, with a caveat", async () => {
     const link = announce({ time: "Notes", ignore: [] });
     const write = (half: string) => `${VOTES}d,Ada,2027-01-05 3:04:05 ${half}\nd,Bo,2027-01-05 4:04:05 ${half}\n`;
     const stored = await packageLinkJob(
@@ -150,7 +158,7 @@ describe("IDs", () => {
     );
 
     const { verdict, facts } = await check(stored, link, write("p. m."));
-    assert.match(verdict, /^rows were left out/);
+    assert.match(verdict, AMBIGUOUS);
     assert.equal(facts.tableSecondVotes, "0 replaced and 2 void, as in your table.");
     assert.equal((await check(stored, link, write("?"))).verdict, "green");
   });
@@ -205,20 +213,43 @@ describe("a stored count without an encoding", () => {
     packageLinkJob(link, utf8(write(...names)));
   const write = (...names: readonly string[]): string => VOTES + names.map((name, n) => `v${n},${name},\n`).join("");
 
-  test("fits an original that spells the candidates in several", async () => {
+  test("is green with an original in any single one", async () => {
+    const stored = await store(LINK, "Zoé", "Zoé");
+    for (const name of ["Zo\xe9", "Zo\x8e"])
+      assert.equal((await check(stored, LINK, latin1(write(name, name)))).verdict, "green");
+  });
+
+  test("fits an original that mixes several, with a caveat", async () => {
     const link = { ...LINK, settings: { candidates: "Ada; Bo; Zoé; Иван", seats: "1" } };
     const stored = await store(link, "Zoé", "Zoé", "Zoé", "Иван");
     const mixed = ["Zo\xe9", "Zo\xc3\xa9", "Zo\x8e", "\xc8\xe2\xe0\xed"];
 
-    assert.equal((await check(stored, link, latin1(write(...mixed)))).verdict, "green");
+    assert.match((await check(stored, link, latin1(write(...mixed)))).verdict, AMBIGUOUS);
     assert.equal((await check(stored, link, latin1(write(...mixed.slice(1))))).verdict, "tableEncoding");
+  });
+
+  test("has that caveat for one ID in two encodings, or if it doesn't follow its link's", async () => {
+    const twice = await packageLinkJob(LINK, utf8(`${VOTES}rené,Bo,\nrené,Bo,\n`));
+    assert.match((await check(twice, LINK, latin1(`${VOTES}ren\xe9,Bo,\nren\xc3\xa9,Bo,\n`))).verdict, AMBIGUOUS);
+
+    const link = announce({ encoding: "windows-1252" });
+    assert.match((await check(await store(link, "Zoé"), link, latin1(write("Zo\x8e")))).verdict, AMBIGUOUS);
+  });
+
+  test("can't name an idle private filter so as to garble a candidate", async () => {
+    const link = { ...LINK, settings: { candidates: "Ada; Bo; Ščur; Dvořák", seats: "1" } };
+    const job = await packageLinkJob(link, utf8(write("Who", "Dvořák")), add({ confirmed: ["Who"] }));
+    const forged = forge(job, /"unique":/g, '"privateFilters":{"Šèur":{"action":"skip","lines":[]}},"unique":');
+    assert.equal((await check(forged, link, latin1(write("\x8a\xe8ur", "Dvo\xf8\xe1k")))).verdict, "tableEncoding");
   });
 
   test("is no excuse for a job to lose the votes of a spelling", async () => {
     const spellings = { Bo: ["Бо"] };
     const link = announce({ spellings });
     const job = await packageLinkJob(link, utf8(write("Who")), add({ spellings, confirmed: ["Who"] }));
-    assert.equal((await check(job, link, latin1(write("\xc1\xee")))).verdict, "tableEncoding");
+    const original = latin1(write("\xc1\xee"));
+    assert.equal((await check(job, link, original)).verdict, "tableEncoding");
+    assert.match((await check(job, link, original, "link", "windows-1252")).verdict, AMBIGUOUS);
   });
 });
 
@@ -266,6 +297,15 @@ describe("an encoding that wasn't announced", () => {
 
     assert.equal((await run(link, table, { encoding: "windows-1252" })).verdict, "green");
     assert.match((await run(link, table, { encoding: "windows-1251" })).verdict, /text encoding/);
+  });
+
+  test("is named if it drops some of the rows with a filter's only value", async () => {
+    const link = announce({ where: { Notes: { keep: ["payé"], skip: ["refusé"], public: true } }, ignore: [] });
+    const table = "ID,First,Notes\na,Ada,pay\xe9\nb,Bo,refus\xe9\n";
+    assert.equal((await run(link, latin1(table), { encoding: "windows-1252" })).verdict, "green");
+
+    for (const encoding of ["windows-1252", "utf-8"])
+      assert.match((await run(link, latin1(`${table}c,Bo,pay\xc3\xa9\n`), { encoding })).verdict, /text encoding/);
   });
 
   test("is named if the original shows that it merges two voters' IDs", async () => {

@@ -70,10 +70,11 @@ function listRuleTexts(choices: TableChoices): readonly string[] {
 
 /** Encodings agree on ASCII. So a wrong one can only steer by making an announced text beyond ASCII match nothing. */
 function couldEncodingSteer(claims: Claims): boolean {
-  const { table, claimed } = claims;
+  const { table, claimed, read } = claims;
   const { program, settings, bytes } = table;
+  if (claimed.hasGarbledNames || (read !== undefined && recordTable(read).hasGarbledNames)) return true;
 
-  // A filter's only value must have matched, if any row counts.
+  // If any row counts, a filter's only value has matched.
   const mayDropValue = Object.values(claimed.choices.where ?? {}).some(
     ({ keep }) => !keep.every(isAscii) && (keep.length > 1 || claimed.rows === 0),
   );
@@ -86,8 +87,6 @@ function couldEncodingSteer(claims: Claims): boolean {
 }
 
 function couldMisreadBallots({ table, claimed, read }: Claims): boolean {
-  if (claimed.hasGarbledNames || (read !== undefined && recordTable(read).hasGarbledNames)) return true;
-
   const { choices } = claimed;
   const isIdle = createIdleTest(claimed);
   const isUnmatched = (text: string): boolean => !isAscii(text) && isIdle(text);

@@ -180,7 +180,8 @@ async function compareTable(
   const hasOtherValues = isReadingRequired && read !== undefined && hasUnannouncedValues(read, announced);
   const hasDropped = [claimed, verified].some((one) => one !== undefined && hasDroppedRows(one, announced, read));
   const doubts = [
-    hasDropped || hasOtherValues || read?.hasDataInTitle || read?.hasVoidedBallots ? "tableRows" : undefined,
+    hasDropped || hasOtherValues || read?.hasDataInTitle ? "tableRows" : undefined,
+    read?.isAmbiguous ? "tableAmbiguous" : undefined,
     listPickingFilters(choices).length > 0 ? "privateFilter" : undefined,
     getDoubt(),
   ] as const;

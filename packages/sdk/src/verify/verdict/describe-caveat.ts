@@ -42,6 +42,7 @@ const CATEGORIES: Readonly<Record<Exclude<keyof CaveatData, OwnId>, Category>> =
   tableGuessed: { id: "typedChoice", reason: "tableGuessed" },
   tableChosen: { id: "typedChoice", reason: "tableChosen" },
   tableTotals: { id: "typedChoice", reason: "tableTotals" },
+  tableAmbiguous: { id: "typedChoice", reason: "tableAmbiguous" },
   tableUnsafe: { id: "typedChoice", reason: "tableUnsafe" },
   tableRows: { id: "typedChoice", reason: "tableRows" },
   privateFilter: { id: "typedChoice", reason: "tableRows" },

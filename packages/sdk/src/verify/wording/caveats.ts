@@ -93,6 +93,12 @@ export const caveatWording: CaveatWording = {
     words:
       "This data would have been refused, questioned or changed before a job, as mixed currencies and totals are. Read it before you rely on the result.",
   },
+  tableAmbiguous: {
+    label: "two readings",
+    clause: "your table's text or times can also be read in another way",
+    words:
+      "Its names don't fit one encoding, or the count couldn't read times that are read today. Compare the ballots with your table.",
+  },
   tableRows: {
     label: "rows left out",
     clause: "rows were left out for a reason that wasn't announced",
