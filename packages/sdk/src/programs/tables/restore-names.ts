@@ -90,7 +90,9 @@ function pickReading(bytes: Uint8Array, keys: ReadonlySet<string>): Reading {
 
   const best = Math.max(...scores);
   const text = texts[scores.indexOf(best)] as string;
-  return { text, encodings: ENCODINGS.filter((_, at) => texts[at] === text), isName: best > 0 };
+  // Some encodings make a lone letter invisible, which then matches a missing heading.
+  const isName = best > 0 && nameKey(text) !== "";
+  return { text, encodings: ENCODINGS.filter((_, at) => texts[at] === text), isName };
 }
 
 function tryDecoding(bytes: Uint8Array, encoding: string): string | undefined {

@@ -215,8 +215,9 @@ describe("a stored count without an encoding", () => {
 
   test("is green with an original in any single one", async () => {
     const stored = await store(LINK, "Zoé", "Zoé");
+    const withRemark = (name: string): string => `${write(name, name).trimEnd()}${name.at(-1)}\n`;
     for (const name of ["Zo\xe9", "Zo\x8e"])
-      assert.equal((await check(stored, LINK, latin1(write(name, name)))).verdict, "green");
+      assert.equal((await check(stored, LINK, latin1(withRemark(name)))).verdict, "green");
   });
 
   test("fits an original that mixes several, with a caveat", async () => {
