@@ -1,5 +1,5 @@
 import { isHeadingWord } from "./internal/cells/cell-shapes.ts";
-import { countFilledCells, TableProblem } from "./internal/formats/split-csv.ts";
+import { countFilledCells, type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
 import { findEncodingDoubt, openText } from "./internal/formats/text.ts";
 import { openSource } from "./open-table.ts";
 import type { ReadOptions } from "./types.ts";
@@ -48,13 +48,15 @@ function namesSeveralColumns(line: string): boolean {
 
 async function readLines(bytes: Uint8Array, encoding: string | undefined): Promise<Names> {
   const source = await openText(() => [bytes], encoding);
-  if (source.doubts.length > 0) return [];
-  return (await Array.fromAsync(source.pieces())).join("").split(/[\r\n]/);
+  let text = "";
+  if (source.doubts.length === 0) for await (const piece of source.pieces()) text += piece;
+  return text.split(/[\r\n]/);
 }
 
 async function readColumn(bytes: Uint8Array, format: ReadOptions): Promise<Names> {
   const source = await openSource(() => [bytes], { ...format, expected: LENIENT });
-  const rows = (await Array.fromAsync(source.rows())).flat();
+  const rows: RawRow[] = [];
+  for await (const batch of source.rows()) for (const row of batch) rows.push(row);
 
   const hasOtherSheets = source.doubts.some(({ option }) => option === "sheet");
   const isOneColumn = rows.every(({ cells }) => countFilledCells(cells.slice(1)) === 0);

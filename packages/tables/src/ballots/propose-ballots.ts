@@ -151,7 +151,8 @@ function findOffice(table: Cells, ranks: readonly Column[], candidates: readonly
   const questions = listLabels(table, names).map(getQuestion);
   const readChoice = createChoiceReader(candidates);
 
-  const offices = Array.from(Map.groupBy(ranks, (_, n) => questions[n]).values(), (columns) => {
+  const offices = Array.from(new Set(questions), (question) => {
+    const columns = ranks.filter((_, n) => questions[n] === question);
     const named = new Set(columns.flatMap(({ cells }) => cells.map(readChoice)));
     return { columns, count: candidates.filter((name) => named.has(name)).length };
   });

@@ -16,8 +16,9 @@ export type LeftOutRows = {
 
 /** Groups lines by their reason. */
 export function groupByReason(leftOut: readonly LeftOut[]): readonly LeftOutRows[] {
-  const reasons = Map.groupBy(leftOut, ({ why }) => why);
-  return Array.from(reasons, ([why, rows]) => ({ why, lines: rows.map(({ line }) => line) }));
+  const reasons = new Map<string, number[]>();
+  for (const { line, why } of leftOut) reasons.get(why)?.push(line) ?? reasons.set(why, [line]);
+  return Array.from(reasons, ([why, lines]) => ({ why, lines }));
 }
 
 /** Groups the rows that filters leave out by value, the commonest first. */

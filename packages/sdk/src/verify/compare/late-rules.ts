@@ -60,8 +60,11 @@ function* listLateRules(claims: Claims, announced: TableChoices): Generator<Late
 
 /** A text can be both a spelling and an ID. It's only idle if it's listed for each. */
 function createIdleTest({ choices, idleRules = [] }: RecordedTable): (text: string) => boolean {
-  const [rules, idle] = [listRuleTexts(choices), idleRules].map((texts) => Map.groupBy(texts, (text) => text));
-  return (text) => (idle?.get(text)?.length ?? 0) >= (rules?.get(text)?.length ?? 1);
+  const countEach = (texts: readonly string[]): ReadonlyMap<string, number> =>
+    texts.reduce((counts, text) => counts.set(text, (counts.get(text) ?? 0) + 1), new Map<string, number>());
+
+  const [rules, idle] = [countEach(listRuleTexts(choices)), countEach(idleRules)];
+  return (text) => (idle.get(text) ?? 0) >= (rules.get(text) ?? 1);
 }
 
 function listRuleTexts(choices: TableChoices): readonly string[] {

@@ -17,7 +17,9 @@ const HEAD = 200;
  */
 export async function openBallotText(bytes: Bytes, options: ReadOptions): Promise<Source> {
   const { encoding, evidence, doubts, pieces } = await openText(bytes, options.encoding, true);
-  const text = (await Array.fromAsync(pieces())).join("");
+  let text = "";
+  for await (const piece of pieces()) text += piece;
+
   const blt = readBlt(text);
   if (blt !== undefined)
     return { ...blt, known: { format: "csv", encoding }, evidence: { encoding: evidence }, doubts };
