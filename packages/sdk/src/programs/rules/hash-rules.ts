@@ -53,17 +53,17 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
   };
 }
 
-/**
- * The SHA-256 of a job's rules as canonical JSON, without those for its table.
- *
- * @param source The SHA-256 of the program that was announced.
- */
-export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw, source: string = job.program.sha256): Hex {
-  const parts = Object.fromEntries(listRules(job).map(({ part, value }) => [part, value]));
-  return hashRuleParts(source, parts, draw);
+/** The SHA-256 of a job's rules as canonical JSON, without those for its table. */
+export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
+  return hashRuleParts(job.program.sha256, getRuleParts(job), draw);
 }
 
-/** The same from a program's SHA-256 and its rules by part. */
+/** Those rules by part. For custom code, that hashes its files. */
+export function getRuleParts(job: IdentifiedJob): object {
+  return Object.fromEntries(listRules(job).map(({ part, value }) => [part, value]));
+}
+
+/** The SHA-256 of a program's own SHA-256 and its rules by part, as canonical JSON. */
 export function hashRuleParts(source: string, parts: object, draw: AnnouncedDraw | undefined): Hex {
   const rules = {
     format: "quorate/rules/v1",

@@ -107,8 +107,13 @@ async function reread(
   claimed: RecordedTable | undefined,
   encoding?: string,
 ): Promise<RereadTable | undefined> {
-  const isEncodingKnown = encoding !== undefined || (await findEncodingDoubt(original)) === undefined;
-  for (const reading of [{}, ...listStoredReadings(table, claimed?.choices, isEncodingKnown)]) {
+  async function* listReadings(): AsyncGenerator<StoredReading> {
+    yield {};
+    const isEncodingKnown = encoding !== undefined || (await findEncodingDoubt(original)) === undefined;
+    yield* listStoredReadings(table, claimed?.choices, isEncodingKnown);
+  }
+
+  for await (const reading of listReadings()) {
     const read = await unlessRefused(() => readAsClaimed(table, original, claimed, reading, encoding));
     const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;
     if ([read?.input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return read;

@@ -9,7 +9,8 @@ import {
   type AnnouncedDraw,
   addTableRules,
   differsOnlyInTable,
-  getRulesHash,
+  getRuleParts,
+  hashRuleParts,
 } from "../../programs/rules/hash-rules.ts";
 import { findTableCoverage, readChoices, type TableCoverage } from "../../programs/rules/table-rules.ts";
 import type { TableChoices } from "../../programs/tables/record.ts";
@@ -84,9 +85,10 @@ function findBaseHash(
   earlierSource: string | undefined,
   wanted: string | undefined,
 ): { readonly base: Hex; readonly announced: AnnouncedDraw | undefined } {
-  const own = { base: getRulesHash(job, draw), announced: draw };
+  const parts = getRuleParts(job);
+  const own = { base: hashRuleParts(job.program.sha256, parts, draw), announced: draw };
   const all = [job.program.sha256, ...(earlierSource === undefined ? [] : [earlierSource])].flatMap((source) =>
-    [undefined, draw].map((announced) => ({ base: getRulesHash(job, announced, source), announced })),
+    [undefined, draw].map((announced) => ({ base: hashRuleParts(source, parts, announced), announced })),
   );
   return all.find(({ base }) => differsOnlyInTable(base, wanted)) ?? own;
 }

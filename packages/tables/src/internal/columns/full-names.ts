@@ -58,8 +58,8 @@ export function findFullName(table: Cells, needed: readonly ProgramColumn[], cho
       own,
       free.filter((name) => name !== own),
     );
-    const hasNamesakes = new Set(listCells(table, own)).size < table.rows.length;
-    return pair !== undefined && !hasAmounts && hasNamesakes ? { [wanted.name]: pair.join("+") } : {};
+    const isNeeded = pair !== undefined && !hasAmounts && new Set(listCells(table, own)).size < table.rows.length;
+    return isNeeded ? { [wanted.name]: pair.join("+") } : {};
   }
 
   // A heading may say whose they are, as in `Attendee first name`.
