@@ -88,7 +88,7 @@ export {
 } from "./errors.ts";
 export { handedOver, handOver, handoverSecret, isHandoverSecret, listHandovers } from "./handover.ts";
 export * from "./index.ts";
-export { toBase64 } from "./internal/base64.ts";
+export { fromBase64, toBase64 } from "./internal/base64.ts";
 export { line } from "./internal/primitives.ts";
 export {
   MAX_CLOCK_SKEW_S,

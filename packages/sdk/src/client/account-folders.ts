@@ -7,7 +7,7 @@ import { FatalError, type MarketDomain } from "@quorate/core";
 import { type Address, getAddress, type Hex } from "viem";
 import type { MarketClient } from "../chain/clients/market-client.ts";
 import { read } from "../chain/reading/read.ts";
-import { sealedFiles } from "../store/sealed-files.ts";
+import { needsKey, sealedFiles } from "../store/sealed-files.ts";
 import { isMoved } from "./shared/moved-marker.ts";
 
 /** The folder of one market and account. */
@@ -74,7 +74,7 @@ export function listAccountFolders(home: string): readonly AccountFolder[] {
 /** What a folder's queries are encrypted with. */
 export async function getQueryProtection(folder: AccountFolder): Promise<"signature" | "passphrase" | "none"> {
   const files = sealedFiles({ directory: join(folder.path, "queries"), what: "query" });
-  if (await files.needsKey()) return "signature";
+  if (await needsKey(files)) return "signature";
 
   const [first] = await files.ids();
   const found = first && (await files.peek(first));

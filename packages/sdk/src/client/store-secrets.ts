@@ -4,7 +4,7 @@ import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@qu
 import type { WalletClient } from "viem";
 import type { MarketClient } from "../chain/clients/market-client.ts";
 import { deriveRequesterSecrets } from "../jobs/steps/storage/derive-job-keys.ts";
-import { sealedFiles } from "../store/sealed-files.ts";
+import { needsKey, sealedFiles } from "../store/sealed-files.ts";
 
 /**
  * Derives the secrets that encrypt a connection's folder. Empty if the wallet can't provide any.
@@ -48,5 +48,5 @@ export function toStoreKey(secret: Uint8Array): Uint8Array {
 async function needsSignature(directory: string): Promise<boolean> {
   const jobs = sealedFiles({ directory: join(directory, "jobs"), what: "job" });
   const queries = sealedFiles({ directory: join(directory, "queries"), what: "query" });
-  return (await jobs.needsKey()) || (await queries.needsKey());
+  return (await needsKey(jobs)) || (await needsKey(queries));
 }

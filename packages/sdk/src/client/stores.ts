@@ -4,11 +4,13 @@ import type { MarketClient } from "../chain/clients/market-client.ts";
 import type { SendingStore } from "../chain/clients/sending-store.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
-import { fileKeyStore, toKeyStore } from "../jobs/steps/storage/file-key-store.ts";
+import { fileKeyStore } from "../jobs/steps/storage/file-key-store.ts";
+import { toKeyStore } from "../jobs/steps/storage/key-store.ts";
 import { fileCheckStore } from "../queries/checks/file-check-store.ts";
 import type { LifecycleClient } from "../queries/checks/types.ts";
 import { fileQueryStore, toQueryStore } from "../queries/storage/file-query-store.ts";
 import { fileRunStore } from "../store/file-run-store.ts";
+import { toPassphrase } from "../store/passphrase.ts";
 import type { RunStore } from "../store/run-store.ts";
 import { type AccountFolder, createAccountFolder, getDefaultRoot, locateAccountFolder } from "./account-folders.ts";
 import { openSendingStore } from "./account-journal.ts";
@@ -52,7 +54,10 @@ async function openShared(
   const { passphrase } = options;
   const secrets = passphrase === undefined ? await derivePrivateSecrets(client) : [];
   const key = secrets[0] && toStoreKey(secrets[0]);
-  const secret = { passphrase, key: key && (async () => key) };
+  const secret = {
+    passphrase: passphrase === undefined ? undefined : toPassphrase(passphrase),
+    key: key && (async () => key),
+  };
 
   await requireReadable({ ...options, client, folder });
   const sections = await openAccountSections(store, folder, secret);

@@ -1,52 +1,54 @@
-import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
-import { FatalError, type Store } from "@quorate/core/internal";
-import type { Hex } from "viem";
+// The one encryption of stored records: AES-256-GCM, under a key or a stretched passphrase.
+import { FatalError, type Store, utf8 } from "@quorate/core/internal";
+import { fromBase64, toBase64 } from "@quorate/wire/internal";
+import { concatBytes, type Hex } from "viem";
 import * as z from "zod";
 
-/** The unencrypted part of an encrypted file. It's authenticated as associated data. */
+/** The unencrypted part of an encrypted record. It's authenticated as associated data. */
 export type PlainHeader = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** Options of {@link sealRecords}. */
+/** 32 bytes, or a WebCrypto key for AES-GCM, which needn't be extractable. */
+export type RecordKey = Uint8Array | Awaited<ReturnType<typeof crypto.subtle.importKey>>;
+
+/** Derives a key from a passphrase, with scrypt at this cost and base64 salt. */
+export type Passphrase = { readonly isEmpty: boolean; stretch(n: number, salt: string): Promise<Uint8Array> };
+
+/** Options of {@link sealRecords}. With neither a key nor a passphrase, records are plain text. */
 export type SealOptions = {
-  /**
-   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
-   */
-  readonly passphrase?: string | undefined;
-  /**
-   * Returns a 32-byte key to encrypt with instead, and is called on demand. Records that were encrypted with the
-   * passphrase stay readable, as do plain files in a store that never had one.
-   */
-  readonly key?: ((open: PlainHeader) => Promise<Uint8Array>) | undefined;
+  readonly passphrase?: Passphrase | undefined;
+  /** Encrypts instead of the passphrase, and is called on demand. The passphrase still opens its own records. */
+  readonly key?: ((open: PlainHeader) => Promise<RecordKey>) | undefined;
   /** Default: only with a passphrase. */
   readonly refusesPlain?: boolean | undefined;
-  /** The kind of record, for error messages. */
-  readonly what: "job" | "query" | "subject" | "check" | "key";
+  /** The kind of record, for error messages. A `setting` may have any ID, and the others have 32 bytes of hex. */
+  readonly what: "job" | "query" | "subject" | "check" | "key" | "setting";
 };
 
+/** What a stored record shows without a secret. */
+export type Peeked = { readonly kdf: "key" | "scrypt"; readonly open: PlainHeader } | { readonly text: string };
+
 /** A string store that encrypts. A value is durable once `put` resolves. */
-export type SealedRecords = {
+export type SealedRecords<Id extends string = Hex> = {
   /** The unencrypted part is only stored for records that are encrypted with `key`. */
-  put(id: Hex, text: string, open?: PlainHeader): Promise<void>;
-  get(id: Hex): Promise<string | undefined>;
-  /** Reads what needs no secret: the unencrypted part, or all of a plain file. Undefined if there's nothing. */
-  peek(id: Hex): Promise<{ readonly open: PlainHeader } | { readonly text: string } | undefined>;
-  ids(): Promise<readonly Hex[]>;
-  /** Whether any record is encrypted with `key`. */
-  needsKey(): Promise<boolean>;
-  delete(id: Hex): Promise<void>;
+  put(id: Id, text: string, open?: PlainHeader): Promise<void>;
+  get(id: Id): Promise<string | undefined>;
+  peek(id: Id): Promise<Peeked | undefined>;
+  ids(): Promise<readonly Id[]>;
+  delete(id: Id): Promise<void>;
 };
 
 /** The same cost as a wallet keystore's. If both use one passphrase, it mustn't be cheaper to guess here. */
 const SCRYPT_N: number = 2 ** 17;
-/** The cost of version 1 files, which don't record it. */
+/** The cost of version 1 records, which don't state it. */
 const SCRYPT_N_V1: number = 2 ** 15;
+const TAG_BYTES = 16;
 const ID = /^0x[0-9a-f]{64}$/;
 
 const base64 = z.base64();
 const box = { cipher: z.literal("aes-256-gcm"), nonce: base64, tag: base64, ciphertext: base64 };
 const sealedSchema = z.union([
   z.strictObject({ version: z.literal(1), kdf: z.literal("scrypt"), salt: base64, ...box }),
-  // Caps the cost, so that a tampered file can't hang its reader.
+  // Caps the cost, so that a tampered record can't hang its reader.
   z.strictObject({
     version: z.literal(2),
     kdf: z.literal("scrypt"),
@@ -67,90 +69,68 @@ const sealedSchema = z.union([
 type Sealed = z.infer<typeof sealedSchema>;
 
 /**
- * Encrypts the records of a folder or a shared store.
+ * Encrypts the records of a store's section.
  *
  * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase or key) or
  *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
  */
-export function sealRecords(texts: Omit<Store, "lock">, options: SealOptions): SealedRecords {
+export function sealRecords<Id extends string = Hex>(
+  texts: Omit<Store, "lock">,
+  options: SealOptions,
+): SealedRecords<Id> {
   const { passphrase, what, refusesPlain = passphrase !== undefined } = options;
-  const keys = new Map<string, Promise<Buffer>>();
   let lastSalt: string | undefined;
 
-  const toKey = (id: Hex): string => {
-    const name = id.toLowerCase();
-    // The ID becomes part of a path, so it must be exactly 32 bytes of hex.
-    if (!ID.test(name)) {
-      throw what === "job"
-        ? new FatalError("JOB_ID_INVALID", "A job ID is 0x and 64 hex digits.")
-        : new FatalError("QUERY_ID_INVALID", "A query ID is 0x and 64 hex digits.");
-    }
-    return name;
-  };
+  const toKey = (id: Id): string => (what === "setting" ? id : checkId(id, what));
+  const listIds = async (): Promise<Id[]> =>
+    (await texts.keys("")).filter((key): key is Id => what === "setting" || ID.test(key));
 
-  const readText = (id: Hex): Promise<string | undefined> => texts.get(toKey(id));
-  const listIds = async (): Promise<Hex[]> => (await texts.keys("")).filter((key): key is Hex => ID.test(key));
-
-  const stretch = (secret: string, n: number, salt: string): Promise<Buffer> => {
-    const name = `${n}/${salt}`;
-    let key = keys.get(name);
-    if (key === undefined) {
-      key = deriveKey(secret, n, Buffer.from(salt, "base64"));
-      keys.set(name, key);
-    }
-    if (n === SCRYPT_N) lastSalt = salt;
-    return key;
-  };
-
-  /** Deriving a key takes half a second, so all files in a folder share one salt, across processes. */
-  const getFolderSalt = async (): Promise<string> => {
+  /** Stretching takes half a second, so all records in a section share one salt, across processes. */
+  const getSalt = async (): Promise<string> => {
     for (const id of lastSalt === undefined ? await listIds() : []) {
-      const file = parse((await readText(id)) ?? "{}");
-      if (file?.kdf === "scrypt" && file.version === 2 && file.n === SCRYPT_N) return file.salt;
+      const file = parse((await texts.get(id)) ?? "{}");
+      if (file?.kdf === "scrypt" && file.version === 2 && file.n === SCRYPT_N) lastSalt = file.salt;
+      if (lastSalt !== undefined) break;
     }
-    return lastSalt ?? randomBytes(16).toString("base64");
+    lastSalt ??= toBase64(crypto.getRandomValues(new Uint8Array(16)));
+    return lastSalt;
   };
 
-  const getKey = async (file: Sealed, id: Hex): Promise<Uint8Array> => {
-    if (file.kdf === "key") {
-      if (options.key !== undefined) return options.key(file.open);
-    } else if (passphrase !== undefined) {
-      return stretch(passphrase, file.version === 1 ? SCRYPT_N_V1 : file.n, file.salt);
-    }
+  const getKey = async (file: Sealed, id: Id): Promise<RecordKey> => {
+    if (file.kdf === "key" && options.key !== undefined) return options.key(file.open);
+    if (file.kdf === "scrypt" && passphrase !== undefined)
+      return passphrase.stretch(file.version === 1 ? SCRYPT_N_V1 : file.n, file.salt);
+
     throw new FatalError(
       "KEY_STORE_LOCKED",
-      `The record of ${what} ${id} is encrypted. Give the key store's ${file.kdf === "key" ? "key" : "passphrase"}.`,
+      `The record of ${what} ${id} is encrypted. Give the key store's ${nameSecret(file)}.`,
     );
   };
 
-  const lock = async (open: PlainHeader): Promise<[head: object, key: Uint8Array] | undefined> => {
+  const chooseKey = async (open: PlainHeader): Promise<[head: object, key: RecordKey] | undefined> => {
     if (options.key !== undefined) return [{ version: 2, kdf: "key", open }, await options.key(open)];
     if (passphrase === undefined) return undefined;
+    if (passphrase.isEmpty)
+      throw new FatalError("PASSPHRASE_EMPTY", "An empty passphrase protects nothing, so nothing was stored.");
 
-    if (passphrase === "") {
-      throw new FatalError(
-        "PASSPHRASE_EMPTY",
-        "An empty passphrase protects nothing, so nothing was stored. Give another one, or none to keep plain files.",
-      );
-    }
-
-    const salt = await getFolderSalt();
-    return [{ version: 2, kdf: "scrypt", n: SCRYPT_N, salt }, await stretch(passphrase, SCRYPT_N, salt)];
+    const salt = await getSalt();
+    return [{ version: 2, kdf: "scrypt", n: SCRYPT_N, salt }, await passphrase.stretch(SCRYPT_N, salt)];
   };
 
   return {
     async put(id, text, open = {}) {
       const name = toKey(id);
-      const locked = await lock(JSON.parse(JSON.stringify(open)) as PlainHeader);
-      await texts.put(name, locked === undefined ? text : sealText(text, id, ...locked));
+      const chosen = await chooseKey(JSON.parse(JSON.stringify(open)) as PlainHeader);
+      await texts.put(name, chosen === undefined ? text : await seal(text, name, ...chosen));
     },
 
     async get(id) {
-      const text = await readText(id);
+      const name = toKey(id);
+      const text = await texts.get(name);
       if (text === undefined) return undefined;
 
       const file = parse(text);
-      if (file !== undefined) return unseal(file, id, what, await getKey(file, id));
+      if (file !== undefined) return unseal(file, name, what, await getKey(file, id));
       if (!refusesPlain) return text;
 
       throw new FatalError(
@@ -161,53 +141,59 @@ export function sealRecords(texts: Omit<Store, "lock">, options: SealOptions): S
     },
 
     async peek(id) {
-      const text = await readText(id);
+      const text = await texts.get(toKey(id));
       if (text === undefined) return undefined;
+
       const file = parse(text);
-      if (file === undefined) return { text };
-      return { open: file.kdf === "key" ? file.open : {} };
+      return file === undefined ? { text } : { kdf: file.kdf, open: file.kdf === "key" ? file.open : {} };
     },
     ids: listIds,
-
-    async needsKey() {
-      for (const id of await listIds()) {
-        const file = parse((await readText(id)) ?? "{}");
-        if (file?.kdf === "key") return true;
-      }
-      return false;
-    },
-
     delete: async (id) => texts.delete(toKey(id)),
   };
 }
 
-function deriveKey(passphrase: string, N: number, salt: Buffer): Promise<Buffer> {
-  // scrypt needs 128 * N * r bytes.
-  const cost = { N, r: 8, p: 1, maxmem: 2 * 128 * N * 8 };
-  return new Promise((resolve, reject) => {
-    scrypt(passphrase.normalize("NFKC"), salt, 32, cost, (error, key) => (error ? reject(error) : resolve(key)));
-  });
+/** The ID becomes part of a path, so it must be exactly 32 bytes of hex. */
+function checkId(id: string, what: SealOptions["what"]): string {
+  const name = id.toLowerCase();
+  if (ID.test(name)) return name;
+  throw what === "job"
+    ? new FatalError("JOB_ID_INVALID", "A job ID is 0x and 64 hex digits.")
+    : new FatalError("QUERY_ID_INVALID", "A query ID is 0x and 64 hex digits.");
 }
 
-/** The associated data, which stops anyone from moving a file to another ID or editing its unencrypted part. */
-function buildAad(id: Hex, head: { readonly open?: PlainHeader }): Buffer {
-  return Buffer.from(id.toLowerCase() + (head.open === undefined ? "" : JSON.stringify(head.open)));
+function nameSecret({ kdf }: Sealed): string {
+  return kdf === "key" ? "key" : "passphrase";
 }
 
-function sealText(text: string, id: Hex, head: object, key: Uint8Array): string {
-  const nonce = randomBytes(12);
-  const cipher = createCipheriv("aes-256-gcm", key, nonce).setAAD(buildAad(id, head));
-  const ciphertext = Buffer.concat([cipher.update(text, "utf8"), cipher.final()]);
+/** The associated data stops anyone from moving a record to another ID, or editing its unencrypted part. */
+async function runCipher(
+  direction: "encrypt" | "decrypt",
+  key: RecordKey,
+  { id, open, nonce }: { readonly id: string; readonly open?: PlainHeader | undefined; readonly nonce: Uint8Array },
+  bytes: Uint8Array,
+): Promise<Uint8Array> {
+  const cryptoKey =
+    key instanceof Uint8Array
+      ? await crypto.subtle.importKey("raw", new Uint8Array(key), "AES-GCM", false, [direction])
+      : key;
+  const additionalData = new Uint8Array(utf8(id + (open === undefined ? "" : JSON.stringify(open))));
+  const algorithm = { name: "AES-GCM", iv: new Uint8Array(nonce), additionalData };
+  return new Uint8Array(await crypto.subtle[direction](algorithm, cryptoKey, new Uint8Array(bytes)));
+}
+
+async function seal(text: string, id: string, head: { readonly open?: PlainHeader }, key: RecordKey): Promise<string> {
+  const nonce = crypto.getRandomValues(new Uint8Array(12));
+  const sealed = await runCipher("encrypt", key, { id, open: head.open, nonce }, utf8(text));
   return JSON.stringify({
     ...head,
     cipher: "aes-256-gcm",
-    nonce: nonce.toString("base64"),
-    tag: cipher.getAuthTag().toString("base64"),
-    ciphertext: ciphertext.toString("base64"),
+    nonce: toBase64(nonce),
+    tag: toBase64(sealed.subarray(-TAG_BYTES)),
+    ciphertext: toBase64(sealed.subarray(0, -TAG_BYTES)),
   });
 }
 
-/** Parses an encrypted file. Undefined for anything else. */
+/** Parses an encrypted record. Undefined for anything else. */
 function parse(text: string): Sealed | undefined {
   try {
     return sealedSchema.safeParse(JSON.parse(text)).data;
@@ -216,16 +202,15 @@ function parse(text: string): Sealed | undefined {
   }
 }
 
-function unseal(file: Sealed, id: Hex, what: string, key: Uint8Array): string {
+async function unseal(file: Sealed, id: string, what: string, key: RecordKey): Promise<string> {
   try {
-    const decipher = createDecipheriv("aes-256-gcm", key, Buffer.from(file.nonce, "base64"), { authTagLength: 16 })
-      .setAAD(buildAad(id, file.kdf === "key" ? file : {}))
-      .setAuthTag(Buffer.from(file.tag, "base64"));
-    return Buffer.concat([decipher.update(Buffer.from(file.ciphertext, "base64")), decipher.final()]).toString("utf8");
+    const context = { id, open: file.kdf === "key" ? file.open : undefined, nonce: fromBase64(file.nonce) };
+    const sealed = concatBytes([fromBase64(file.ciphertext), fromBase64(file.tag)]);
+    return new TextDecoder().decode(await runCipher("decrypt", key, context, sealed));
   } catch (cause) {
     throw new FatalError(
       "KEY_STORE_PASSPHRASE_WRONG",
-      `The record of ${what} ${id} can't be decrypted with this ${file.kdf === "key" ? "key" : "passphrase"}, ` +
+      `The record of ${what} ${id} can't be decrypted with this ${nameSecret(file)}, ` +
         `or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, or restore a backup.`,
       { cause },
     );

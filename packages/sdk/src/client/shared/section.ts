@@ -1,32 +1,23 @@
 import type { Store } from "@quorate/core/internal";
-import { checkRunKey, type RunStore } from "../../store/run-store.ts";
+import type { RunStore } from "../../store/run-store.ts";
+import { openSection as open } from "../../store/section.ts";
 import { getLossHandler } from "./lost-locks.ts";
+
+export { putIfAbsent } from "../../store/section.ts";
 
 /** The part of a store that stands for one folder. Keys outside `sdk/` are the application's. */
 export function openSection(store: Store, path: string): RunStore {
-  const root = `sdk/${path}/`;
-  const toKey = (key: string): string => root + checkRunKey(key);
-  return {
-    get: async (key) => store.get(toKey(key)),
-    put: async (key, value) => store.put(toKey(key), value),
-    delete: async (key) => store.delete(toKey(key)),
-    keys: async (prefix) => (await store.keys(root + prefix)).map((key) => key.slice(root.length)),
-    lock: async (key) => store.lock(toKey(key), getLossHandler()),
+  const reporting: Store = {
+    get: (key) => store.get(key),
+    put: (key, value) => store.put(key, value),
+    delete: (key) => store.delete(key),
+    keys: (prefix) => store.keys(prefix),
+    lock: (key) => store.lock(key, getLossHandler()),
   };
+  return open(reporting, `sdk/${path}`);
 }
 
 /** Whether a value has a store's methods. */
 export function isStore(value: unknown): boolean {
   return ["get", "put", "delete", "keys", "lock"].every((name) => typeof Object(value)[name] === "function");
-}
-
-/** Returns false if the key has another value, which stays. The caller holds its lock. */
-export async function putIfAbsent<Key extends string>(
-  target: { get(key: Key): Promise<string | undefined>; put(key: Key, text: string): Promise<void> },
-  key: Key,
-  text: string,
-): Promise<boolean> {
-  const existing = await target.get(key);
-  if (existing === undefined) await target.put(key, text);
-  return (existing ?? text) === text;
 }

@@ -1,11 +1,8 @@
-import { FatalError } from "@quorate/core";
 import { checkOptions } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
-import * as z from "zod";
 import { sealedFiles } from "../../../store/sealed-files.ts";
-import type { SealedRecords } from "../../../store/sealed-records.ts";
-import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
-import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
+import { type JobSummary, summarySchema, toSummary } from "./job-summary.ts";
+import { type RequesterKeyStore, toKeyStore } from "./key-store.ts";
 
 /** Options of {@link fileKeyStore}. */
 export type FileKeyStoreOptions = {
@@ -20,26 +17,6 @@ export type FileKeyStoreOptions = {
    * {@link JobSummary} stays readable without it, as do existing plain records.
    */
   readonly key?: (requester: Address) => Promise<Uint8Array>;
-};
-
-/** The part of a job's file that is readable without the key. Nothing in it can decrypt the package or the result. */
-export type JobSummary = {
-  readonly jobId: Hex;
-  readonly requester: Address;
-  readonly token: Address;
-  readonly label?: string | undefined;
-  /** In Unix milliseconds. */
-  readonly createdAt: number;
-  /** All of the job's events come after this block. */
-  readonly createdAtBlock: number;
-  /** In Unix milliseconds. */
-  readonly publishedAt?: number | undefined;
-  /** In Unix milliseconds. */
-  readonly canceledAt?: number | undefined;
-  /** Whether a transaction was sent for it. */
-  readonly isSent: boolean;
-  /** The last moment that the job could be opened, in Unix seconds. */
-  readonly expiry: number;
 };
 
 /** A file-based key store that can also summarize jobs without their keys. */
@@ -61,19 +38,6 @@ export type FileKeyStore = RequesterKeyStore & {
 /** This long after a request has expired, nothing writes to its record anymore. */
 const IDLE_AFTER_S = 86_400;
 
-const hex = (digits: number) => z.templateLiteral(["0x", z.string().regex(new RegExp(`^[0-9a-fA-F]{${digits}}$`))]);
-const openSchema = z.object({
-  requester: hex(40),
-  token: hex(40),
-  label: z.string().optional(),
-  createdAt: z.int(),
-  createdAtBlock: z.int(),
-  publishedAt: z.int().optional(),
-  canceledAt: z.int().optional(),
-  isSent: z.boolean(),
-  expiry: z.int(),
-});
-
 /**
  * A file-based key store. Writes are atomic and durable, so a crash leaves either the old record or the new one.
  *
@@ -86,98 +50,30 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
   const files = sealedFiles({
     ...others,
     what: "job",
-    key: key === undefined ? undefined : (open) => key(openSchema.parse(open).requester),
+    key: key === undefined ? undefined : (open) => key(summarySchema.parse(open).requester),
   });
-  return toKeyStore(files);
-}
-
-/** Keeps jobs in encrypted records. */
-export function toKeyStore(files: SealedRecords): FileKeyStore {
-  const decode = (jobId: Hex, text: string): JobRecord => {
-    const record = decodeJobRecord(text);
-    if (record.jobId !== jobId) {
-      throw new FatalError(
-        "KEY_STORE_DAMAGED",
-        `The file of job ${jobId} holds another job's record. Restore it from a backup.`,
-      );
-    }
-    return record;
-  };
-  const read = async (jobId: Hex): Promise<JobRecord | undefined> => {
-    const text = await files.get(jobId);
-    return text === undefined ? undefined : decode(jobId, text);
-  };
-  const put = (record: JobRecord): Promise<void> => {
-    const { jobId: _, ...open } = toSummary(record);
-    return files.put(record.jobId, encodeJobRecord(record), open);
-  };
-
+  const store = toKeyStore(files);
   return {
-    put,
-    get: read,
-    async list() {
-      const records: JobRecord[] = [];
-      for (const jobId of await files.ids()) {
-        const record = await read(jobId);
-        if (record !== undefined) records.push(record);
-      }
-      return sortRecords(records);
-    },
-    delete: (jobId) => files.delete(jobId),
+    ...store,
     ids: () => files.ids(),
     async summary(jobId) {
       const found = await files.peek(jobId);
-      if (found === undefined) return undefined;
-      if ("text" in found) return toSummary(decode(jobId, found.text));
+      const open = found !== undefined && "open" in found ? summarySchema.safeParse(found.open).data : undefined;
+      if (open !== undefined) return { jobId, ...open };
 
-      const open = openSchema.safeParse(found.open);
-      if (open.success) return { jobId, ...open.data };
-
-      const record = await read(jobId);
-      return record === undefined ? undefined : toSummary(record);
+      const record = await store.get(jobId);
+      return record && toSummary(record);
     },
     async seal(requester, now) {
       for (const jobId of await files.ids()) {
         const found = await files.peek(jobId);
-        if (found === undefined || !("text" in found)) continue;
-
-        let record: JobRecord;
-        try {
-          record = decode(jobId, found.text);
-        } catch {
-          // A damaged file is reported when its job is requested.
-          continue;
-        }
+        const record = found !== undefined && "text" in found && (await store.get(jobId).catch(() => undefined));
+        if (!record) continue;
 
         const { request } = record;
         const isOwn = request.requester.toLowerCase() === requester.toLowerCase();
-        const isIdle = request.expiry + IDLE_AFTER_S < now;
-        if (isOwn && isIdle) await put(record);
+        if (isOwn && request.expiry + IDLE_AFTER_S < now) await store.put(record);
       }
     },
-  };
-}
-
-function toSummary({
-  jobId,
-  request,
-  label,
-  createdAt,
-  createdAtBlock,
-  publishedAt,
-  canceledAt,
-  transactions,
-}: JobRecord): JobSummary {
-  return {
-    jobId,
-    requester: request.requester,
-    token: request.token,
-    ...(label === undefined ? {} : { label }),
-    createdAt,
-    createdAtBlock,
-    ...(publishedAt === undefined ? {} : { publishedAt }),
-    ...(canceledAt === undefined ? {} : { canceledAt }),
-    isSent: transactions.length > 0,
-    expiry: request.expiry,
   };
 }
