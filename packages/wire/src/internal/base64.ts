@@ -9,5 +9,9 @@ export function toBase64(bytes: Uint8Array): string {
 
 /** Decodes base64 that a schema has validated. */
 export function fromBase64(text: string): Uint8Array {
-  return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+  const binary = atob(text);
+  // `Uint8Array.from` would take seconds for a large file.
+  const bytes = new Uint8Array(binary.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
+  return bytes;
 }
