@@ -15,7 +15,6 @@ export type {
   BatchResult,
   Connection,
   ConnectOptions,
-  EstimateRequest,
   JobRequest,
   LinkRequest,
   PeriodRequest,

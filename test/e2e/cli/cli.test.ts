@@ -357,9 +357,9 @@ test("a job is requested, opened and watched by separate commands, each of them 
       assert.equal(first?.jobId, jobId);
       assert.equal(first?.hash, second?.hash, "one transaction opened it");
       const escrow = first?.escrow as string;
-      // 3 seats at the highest payable price of 0.12, plus 5% of that for the spare and 5% of the ceiling for the
-      // carrier.
-      assert.equal(escrow, "7866000");
+      // 3 seats at the highest payable price of 0.12, plus 5% of that for the spare and 5% of the suggested maximum
+      // price of 0.14 for settling.
+      assert.equal(escrow, "373000");
       const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
       assert.equal(BigInt(wallet) + BigInt(free), 2_000_000_000n - BigInt(escrow));
       const { jobs } = (await ok(["job", "list"], user)) as { jobs: { stage: string }[] };

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { policySchema } from "@quorate/agent/internal";
-import { Flag } from "@quorate/core/internal";
+import { Flag, requirementsOf } from "@quorate/core/internal";
 import { suggestMaxPrice, suggestNoResultFee, suggestSettlementFee } from "@quorate/sdk/internal/jobs";
+import type { KnownProvider } from "@quorate/sdk/internal/steps";
 import { convertGasCost } from "@quorate/service/internal";
-import { until } from "@quorate/testkit";
+import { buildManifest, until } from "@quorate/testkit";
 import { numberToHex, parseGwei } from "viem";
 import { getPublicTerms } from "../../../packages/agent/src/internal/runtime/presence.ts";
 import { createToken } from "../../../packages/cli/src/chain/token.ts";
@@ -48,7 +49,8 @@ test("at 20 gwei, agents refuse a job for 1 dollar, and a default job pays for i
 
   const terms = getPublicTerms(policySchema.parse(market.policy(policy)), [], await anvil.public.getGasPrice());
   const priceCeiling = suggestMaxPrice(Object.values(terms.tokens).map(({ prices }) => prices.base)) ?? 0n;
-  const carrierFee = suggestSettlementFee([{ terms }], { token, priceCeiling });
+  const work = { requirements: requirementsOf(buildManifest()), packageBytes: 0 };
+  const carrierFee = suggestSettlementFee([{ terms } as KnownProvider], { ...work, wishes: { token, priceCeiling } });
   const before = await Promise.all(addresses.map((address) => anvil.public.getBalance({ address })));
 
   const job = await market.request({

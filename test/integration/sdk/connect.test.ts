@@ -221,6 +221,8 @@ describe("connect", () => {
       await refuse({ maxPrice }, "USAGE_AMOUNT");
     for (const maxTotal of [10, null]) await refuse({ maxTotal }, "USAGE_AMOUNT");
     await refuse({ maxTotal: "1" }, "BUDGET_TOO_LOW");
+    // A total is enough, but these providers publish no prices.
+    await refuse({ maxPrice: undefined, maxTotal: "9" }, "PRICE_UNKNOWN");
     for (const changes of [
       { maxtotal: "1" },
       { confirm: () => false },

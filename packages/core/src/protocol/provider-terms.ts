@@ -262,6 +262,7 @@ export function evaluateProviderTerms(
     against(
       "SETTLEMENT_FEE_TOO_LOW",
       `the settlement fee is ${format(carrierFee)}, the minimum is ${format(minFee)} at today's gas price`,
+      { found: carrierFee, least: minFee },
     );
   }
 

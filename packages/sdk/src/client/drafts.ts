@@ -33,7 +33,7 @@ export type Call = BegunCall & {
 
 export type Job = WithFrontEnd<JobRequest>;
 
-/** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
+/** What a request is for. An `estimate` needs no limit or seed. A `period` has a budget, and can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
 
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
@@ -118,13 +118,22 @@ function parseTerms(
   const parse = (name: "maxPrice" | "bond" | "settlementFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
 
-  const needsPrice = purpose !== "estimate" && request.frontEnd === undefined;
-  const priceCeiling = needsPrice ? toBaseUnits(request.maxPrice, "maxPrice", token) : parse("maxPrice");
+  const priceCeiling = parse("maxPrice");
+  if (purpose === "run") requireLimit(context, request);
 
   const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
   const amounts = Object.entries({ priceCeiling, bond: parse("bond"), carrierFee: parse("settlementFee") });
   const options = Object.fromEntries([...unchanged, ...amounts].filter(([, value]) => value !== undefined));
   return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal"), checkTrust };
+}
+
+/** Without any limit, providers would set the bill. A front end shows or caps the total itself. */
+function requireLimit({ jobs }: ConnectionContext, { maxPrice, maxTotal, frontEnd }: Job): void {
+  if ([maxPrice, maxTotal, jobs.dailyJobBudget, frontEnd].some((limit) => limit !== undefined)) return;
+  throw new FatalError(
+    "USAGE_AMOUNT",
+    'Say how much this may cost: maxTotal for everything, such as "5", or maxPrice for each provider. Nothing was paid.',
+  );
 }
 
 function requireDrawOption({ program, draw }: Job, { isRehearsal }: LoadedProgram): void {

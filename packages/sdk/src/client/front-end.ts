@@ -33,11 +33,8 @@ export type FrontEnd = PrepareHooks & {
   readonly linkNotes?: LinkNotes | undefined;
 };
 
-/** A request that may come from a front end. That one shows or caps the total, so it needs no price. */
-export type WithFrontEnd<Request extends Pick<JobRequest, "maxPrice">> = Omit<Request, "maxPrice"> & {
-  readonly maxPrice?: Request["maxPrice"] | undefined;
-  readonly frontEnd?: FrontEnd;
-};
+/** A request that may come from a front end. */
+export type WithFrontEnd<Request> = Request & { readonly frontEnd?: FrontEnd };
 
 type Job = WithFrontEnd<JobRequest>;
 

@@ -5,7 +5,6 @@ export { type Connection, connect } from "./connect.ts";
 export type { ConnectOptions } from "./context.ts";
 export type {
   BatchRequest,
-  EstimateRequest,
   JobRequest,
   PeriodRequest,
   SeriesRequest,

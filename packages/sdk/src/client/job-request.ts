@@ -16,13 +16,16 @@ export type JobRequest = ProgramSource &
     readonly origins?: readonly OriginRecipe[] | undefined;
     /** More RPC endpoints for `origins`, asked first: archive endpoints, or those of another chain. */
     readonly originRpc?: readonly string[] | undefined;
-    /** The most that each provider gets. A job pays three, so it isn't the total. */
-    readonly maxPrice: Amount;
-    /** The most that everything may cost together, without gas. Default: what the first and a second panel can cost. */
+    /** The most that each provider gets. A job pays three. Default: a quarter above their published prices. */
+    readonly maxPrice?: Amount | undefined;
+    /**
+     * The most that everything may cost together, without gas. Set this or `maxPrice`, unless a series or the
+     * connection has a budget. Default: what the first and a second panel can cost.
+     */
     readonly maxTotal?: Amount | undefined;
     /** What each provider locks. Default: the maximum price. */
     readonly bond?: Amount | undefined;
-    /** What whoever settles the job gets. Default: what settling costs, and at least 5% of the maximum price. */
+    /** What whoever settles the job gets. Default: what settling costs, and at least 5% of the default `maxPrice`. */
     readonly settlementFee?: Amount | undefined;
     /**
      * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. That run also
@@ -36,9 +39,6 @@ export type JobRequest = ProgramSource &
      */
     readonly draw?: Pick<DrawDraft, "name" | "seedFrom" | "onProgress" | "confirm"> | undefined;
   };
-
-/** Without `maxPrice`, the estimate is for the suggested one. */
-export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice?: Amount | undefined };
 
 /** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
 export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &

@@ -20,15 +20,7 @@ import type { BatchResult } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import { type Call, toJobDraft } from "./drafts.ts";
 import type { FrontEndCalls } from "./front-end.ts";
-import type {
-  BatchRequest,
-  EstimateRequest,
-  JobRequest,
-  SeriesRequest,
-  TableReading,
-  WithTables,
-  WithWarnings,
-} from "./job-request.ts";
+import type { BatchRequest, JobRequest, SeriesRequest, TableReading, WithTables, WithWarnings } from "./job-request.ts";
 import {
   batchOptionsSchema,
   batchSchema,
@@ -55,7 +47,7 @@ export type JobCalls = {
    * Like `runJob`, it runs the program here to find the `limits` that you leave out.
    */
   estimateJob(
-    request: EstimateRequest,
+    request: JobRequest,
     options?: Pick<RunOptions, "signal">,
   ): Promise<JobEstimate & WithWarnings & WithTables & LocalPreview>;
   /**

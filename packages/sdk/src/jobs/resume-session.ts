@@ -4,7 +4,6 @@ import { saveState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getFirstJob, lowerLimits, type RunState } from "./engine/state.ts";
 import { isSameLimits, withLimits } from "./fit-limits.ts";
 import { createJobSession, hasLocalResult, type JobSession } from "./job-session.ts";
-import { addFees } from "./prepare/price.ts";
 import type { JobCall } from "./prepare/types.ts";
 import { resolveRunTerms } from "./pricing/prices.ts";
 import { getRequestOptions } from "./second-panel.ts";
@@ -74,8 +73,8 @@ async function needsLocalRun(client: JobClient, saved: RunState, { localRun }: J
 /** A later call can lower a paid run's limits and exclude more providers. */
 async function applyLaterCall(client: JobClient, saved: RunState, draft: JobCall, call: RunOptions): Promise<void> {
   const { request } = await requireRecord(getRequesterContext(client), getFirstJob(saved));
-  const options = { ...draft.options, priceCeiling: draft.options.priceCeiling ?? request.priceCeiling };
-  lowerLimits(saved, resolveRunTerms(await addFees(client, { ...draft, options }, 1, request)));
+  const { priceCeiling = request.priceCeiling, carrierFee = request.carrierFee } = draft.options;
+  lowerLimits(saved, resolveRunTerms({ ...draft, options: { ...draft.options, priceCeiling, carrierFee } }));
 
   if (draft.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...draft.excluded]);
   await saveState(client.runStore, saved);

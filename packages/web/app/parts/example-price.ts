@@ -37,6 +37,9 @@ export async function priceExample(
   };
 
   const priceCeiling = suggestMaxPrice(getPrices(0n)) ?? 0n;
-  const carrierFee = suggestSettlementFee(listSelected(supply, selection), { token, priceCeiling });
+  const carrierFee = suggestSettlementFee(listSelected(supply, selection), {
+    ...supply,
+    wishes: { token, priceCeiling },
+  });
   return estimateCost(getPrices(carrierFee), { options: { token, priceCeiling, carrierFee } }).likelyCost;
 }

@@ -19,11 +19,11 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await fillInRequest(page, "0.15");
   await selectProviders(page);
   await expect(page.getByRole("region", { name: "At most" })).toContainText(
-    /Larger second round, only if needed0\.7575/,
+    /Larger second round, only if needed0\.7565/,
   );
-  await expect(page.getByRole("checkbox", { name: /^Allow a second round.* 0\.7575\stUSD more/ })).toBeChecked();
+  await expect(page.getByRole("checkbox", { name: /^Allow a second round.* 0\.7565\stUSD more/ })).toBeChecked();
   await savePicture(page, "second-round-price");
-  await page.getByRole("button", { name: /^Pay 0\.3075\stUSD and start$/ }).click();
+  await page.getByRole("button", { name: /^Pay 0\.3065\stUSD and start$/ }).click();
 
   // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
   const result = page.getByRole("region", { name: "Result: stocks" });
@@ -79,7 +79,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   );
   await expect(page.getByRole("region", { name: "Agreement" })).toContainText("Borealis Labs");
   // 8 + 9 cents for the colluders, 11 + 12 for the second panel, and two settlement fees.
-  await expect(page.getByText("You paid 0.415 tUSD")).toBeVisible();
+  await expect(page.getByText("You paid 0.413 tUSD")).toBeVisible();
   await savePicture(page, "second-round-result");
   await page.getByRole("button", { name: "Share" }).click();
   await expect(page.getByRole("button", { name: "Download the file" })).toBeVisible();
@@ -89,7 +89,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   const rows = page.getByRole("region", { name: "Your jobs" }).last().getByRole("row");
   await expect(rows).toHaveText([
     /Job/,
-    /Second round. Both cost 0\.415\stUSD/,
+    /Second round. Both cost 0\.413\stUSD/,
     /First of two rounds.*Differs from your run/,
   ]);
   await savePicture(page, "second-round-jobs");

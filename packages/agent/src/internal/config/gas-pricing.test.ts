@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateProviderTerms, type Request, requirementsOf, silentLogger } from "@quorate/core/internal";
-import { suggestSettlementFee } from "@quorate/sdk/internal/jobs";
+import {
+  evaluateProviderTerms,
+  type ProviderTerms,
+  type Request,
+  requirementsOf,
+  silentLogger,
+} from "@quorate/core/internal";
+import { type JobOptions, suggestSettlementFee } from "@quorate/sdk/internal/jobs";
+import type { KnownProvider } from "@quorate/sdk/internal/steps";
 import { buildManifest, buildRequest, testDomain } from "@quorate/testkit";
 import { parseGwei } from "viem";
 import { buildPolicy } from "../../testing/ports.ts";
@@ -36,15 +43,37 @@ test("a policy without a coin rate ignores gas", () => {
   assert.equal(evaluateProviderTerms(publish(), { ...request, requirements }).price, 1_000_000n);
 });
 
-test("the default settlement fee covers settling, and one provider's rate can't raise it", () => {
-  const [honest, greedy] = [{ terms }, { terms: publish("900000000000") }];
-  const options = { token, priceCeiling: 23_000_000n };
+function suggestFee(published: readonly ProviderTerms[], changes: Partial<JobOptions> = {}, maxTotal?: bigint): bigint {
+  const providers = published.map((each) => ({ terms: each }) as KnownProvider);
+  const wishes = { token, priceCeiling: 23_000_000n, ...changes };
+  return suggestSettlementFee(providers, { wishes, requirements, packageBytes: 0, maxTotal });
+}
 
-  assert.equal(suggestSettlementFee([greedy, honest, honest], options), 15_750_000n);
-  assert.equal(suggestSettlementFee([greedy, honest], options), 15_750_000n);
-  assert.equal(suggestSettlementFee([greedy], options), options.priceCeiling);
-  assert.equal(suggestSettlementFee([{ terms: publish() }], options), 1_150_000n);
-  assert.equal(suggestSettlementFee([honest], { ...options, carrierFee: 0n }), 0n);
+test("the default settlement fee covers settling, and one provider's rate can't raise it", () => {
+  const [honest, greedy, flat] = [terms, publish("900000000000"), publish()];
+
+  assert.equal(suggestFee([greedy, honest, honest]), 15_750_000n);
+  assert.equal(suggestFee([greedy, honest]), 15_750_000n);
+  assert.equal(suggestFee([greedy]), 23_000_000n);
+  assert.equal(suggestFee([flat]), 65_000n);
+  assert.equal(suggestFee([honest], { carrierFee: 0n }), 0n);
+  assert.equal(suggestFee([honest], {}, 72_000_000n), 1_150_000n, "the total has no room for it");
+});
+
+test("a higher maximum price doesn't raise the settlement fee, with or without gas", () => {
+  for (const panel of [Array(3).fill(terms), Array(3).fill(publish()), [publish(), publish(), terms]])
+    assert.equal(suggestFee(panel, { priceCeiling: 99_000_000n }), suggestFee(panel));
+});
+
+test("the settlement fee rises for a provider that counts gas only if the job needs that one", () => {
+  const flat = publish();
+  const carrierFee = suggestFee([flat, flat, terms]);
+
+  assert.deepEqual(
+    evaluateProviderTerms(terms, { ...request, priceCeiling: undefined, carrierFee, requirements }).objections,
+    [],
+  );
+  assert.equal(suggestFee([flat, flat, flat, terms]), suggestFee([flat]));
 });
 
 test("published prices follow gas once it moves by more than a tenth", () => {

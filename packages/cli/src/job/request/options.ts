@@ -57,7 +57,7 @@ export function withRequestOptions(
     .option("--shadows <n>", "providers that run it without a vote", String(JOB_DEFAULTS.shadows));
   const settlementFee = new Option(
     "--settlement-fee <amount>",
-    "fee for whoever sends the settlement transaction (default: its gas, and at least 5% of the price)",
+    "fee for whoever sends the settlement transaction (default: its gas, and at least 5% of the suggested price)",
   );
   const noResultFee = new Option(
     "--no-result-fee <percent>",

@@ -6,17 +6,18 @@ import { loadProgram } from "../../load/load-program.ts";
 import type { ProgramSource } from "../../load/types.ts";
 import { memoryRunStore } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
-import { identifyBatch } from "../engine/identity.ts";
+import { getRunKey, identifyBatch } from "../engine/identity.ts";
 import { saveState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
 import { withLimits } from "../fit-limits.ts";
 import { adoptJob } from "../job-session.ts";
+import { completeJobOptions } from "../steps/request/build-request.ts";
 import { memoryKeyStore } from "../steps/storage/key-store.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { getIdentities, toDraft, toDraftBatch } from "../to-draft.ts";
 import { withSavedBatch } from "./find-batch.ts";
-import { findJobRuns } from "./find-job.ts";
+import { findJobRuns, identifyDraft } from "./find-job.ts";
 
 const options = { token: testAddress(3), priceCeiling: 5n };
 
@@ -121,4 +122,32 @@ test("a loaded program finds its source's batch, unless the caller has their own
 
   await save({ ...identity, callHash: toDraftBatch(client, batch).callHash });
   assert.deepEqual([await find(), await find("own")], [identity.fingerprint, "own"]);
+});
+
+test("a run with an id is found with or without a maximum price, but not with a lower one", async () => {
+  const { client, save } = await setUp();
+  const draft = { ...toDraft(client, { package: await loadProgram(toSource()), options }), id: "7" };
+  const withPrice = (priceCeiling?: bigint) => ({
+    ...draft,
+    options: { token: options.token, ...(priceCeiling && { priceCeiling }) },
+  });
+  const request = buildRequest(completeJobOptions(options));
+  const record = {
+    jobId: testHash(1),
+    chainId: 1,
+    market: testAddress(1),
+    request,
+    packageKey: testHash(2),
+  } as JobRecord;
+  const paid = { ...client, keyStore: { ...client.keyStore, get: async () => record } };
+
+  for (const first of [undefined, 5n]) {
+    const [fingerprint] = identifyDraft(client, withPrice(first)).fingerprints;
+    await save({ key: getRunKey(client, "7"), fingerprint });
+
+    const found = [undefined, 5n, 9n, 4n].map(
+      async (later) => !(await findJobRuns(paid, withPrice(later)).next()).done,
+    );
+    assert.deepEqual(await Promise.all(found), [true, true, true, false]);
+  }
 });

@@ -84,8 +84,12 @@ export async function findDifference(
   const changed = record && (await findChangedTerm(record, withGivenPrice(asked), "exact"));
   if (changed !== undefined) return changed;
 
-  const { fingerprints } = identifyDraft(client, asked);
-  const isSame = fingerprints.includes(saved.fingerprint) || fingerprints[0] === saved.moved?.fingerprint;
+  // A run whose call set no price has none in its fingerprint.
+  const unpriced = { ...asked, options: { ...asked.options, priceCeiling: 0n } };
+  const isSame = [asked, unpriced].some((each) => {
+    const { fingerprints } = identifyDraft(client, each);
+    return fingerprints.includes(saved.fingerprint) || fingerprints[0] === saved.moved?.fingerprint;
+  });
   return isSame ? undefined : OTHER_WORK;
 }
 
@@ -95,14 +99,14 @@ export function identifyDraft(client: JobClient, draft: PackagedDraft): JobIdent
   return identifyJob(client, unsized, resolveRunTerms(withGivenPrice(draft)).options, draft);
 }
 
-/** A higher price limit is the same job, so it's compared as if it had the job's own. */
+/** A higher price limit, or none, is the same job, so it's compared as if it had the job's own. */
 function atAgreedPrice(draft: PackagedDraft, record: JobRecord | undefined): PackagedDraft {
   if (record === undefined || !allowsPrice(draft, record)) return draft;
   return { ...draft, options: { ...draft.options, priceCeiling: record.request.priceCeiling } };
 }
 
-function allowsPrice({ options: { priceCeiling = 0n } }: JobCall, { request }: JobRecord): boolean {
-  return priceCeiling >= request.priceCeiling;
+function allowsPrice({ options: { priceCeiling } }: JobCall, { request }: JobRecord): boolean {
+  return priceCeiling === undefined || priceCeiling >= request.priceCeiling;
 }
 
 function readFirstJob({ keyStore }: JobClient, state: RunState): Promise<JobRecord | undefined> {

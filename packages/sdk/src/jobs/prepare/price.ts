@@ -1,11 +1,10 @@
 import { isQuorateError, type Request } from "@quorate/core";
 import type { JobClient } from "../client.ts";
 import type { RunState } from "../engine/state.ts";
-import { fitsTotal } from "../pricing/budget.ts";
 import { estimateJob } from "../pricing/estimate.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
 import { suggestNoResultFee, suggestSettlementFee } from "../pricing/settlement-fee.ts";
-import { listTrusted, requireTakers } from "../pricing/takers.ts";
+import { describeWork, listTrusted, requireTakers } from "../pricing/takers.ts";
 import type { RunOptions, RunParameters } from "../types.ts";
 import type { Draft } from "./types.ts";
 
@@ -26,47 +25,36 @@ export function withGivenPrice<Terms extends DraftTerms>(draft: Terms): Terms & 
 }
 
 /**
- * Fills in the price, and the fees that follow gas.
+ * Fills in the price, and the fees that follow the providers and gas.
  *
  * @throws Without a price: RetryableError `PRICE_UNKNOWN`, `RELAYS_UNREACHABLE`; FatalError `TERMS_NOT_TAKEN`
  */
 export async function priceRun(client: JobClient, draft: DraftTerms, work: Work, call: Call): Promise<RunTerms> {
-  const { pkg, jobs, saved } = work;
+  const { pkg, saved } = work;
   const [first] = saved?.parts.flat() ?? [];
   const earlier = first && (await client.keyStore.get(first.jobId))?.request;
 
   const priceCeiling =
     draft.options.priceCeiling ?? earlier?.priceCeiling ?? (await suggestPrice(client, draft, pkg, call));
-  return addFees(client, { ...draft, package: pkg, options: { ...draft.options, priceCeiling } }, jobs, earlier, call);
+  const terms = { ...draft, package: pkg, options: { ...draft.options, priceCeiling } };
+
+  const agreed = earlier?.priceCeiling === priceCeiling ? earlier : undefined;
+  return addNoResultFee(client, call, await addSettlementFee(client, call, terms, work, agreed), agreed);
 }
 
-/** Fills in the fees that follow gas. At the price of an earlier request, they stay as they were. */
-export async function addFees(
-  client: JobClient,
-  terms: RunTerms,
-  jobs: number,
-  earlier?: Request,
-  call: Call = {},
-): Promise<RunTerms> {
-  const agreed = earlier?.priceCeiling === terms.options.priceCeiling ? earlier : undefined;
-  return addNoResultFee(client, call, await addSettlementFee(client, call, terms, jobs, agreed), agreed);
-}
-
-/** Raises the default to what settling costs if `maxTotal` has room. Otherwise providers add the rest to their prices. */
 async function addSettlementFee(
   client: JobClient,
   call: Call,
   terms: RunTerms,
-  jobs: number,
+  { pkg, jobs }: Work,
   agreed?: Request,
 ): Promise<RunTerms> {
   if (terms.options.carrierFee !== undefined) return terms;
 
-  const { carrierFee: minimum, ...options } = resolveRunTerms(terms).options;
-  const carrierFee = agreed?.carrierFee ?? suggestSettlementFee(await listTrusted(client, call), options);
-
-  const isRaised = carrierFee > minimum && fitsTotal({ ...options, carrierFee }, { jobs, maxTotal: terms.maxTotal });
-  return isRaised ? { ...terms, options: { ...terms.options, carrierFee } } : terms;
+  const { carrierFee: _, ...options } = resolveRunTerms(terms).options;
+  const job = { ...describeWork(pkg), wishes: options, jobs, maxTotal: terms.maxTotal };
+  const carrierFee = agreed?.carrierFee ?? suggestSettlementFee(await listTrusted(client, call), job);
+  return { ...terms, options: { ...terms.options, carrierFee } };
 }
 
 async function addNoResultFee(client: JobClient, call: Call, terms: RunTerms, agreed?: Request): Promise<RunTerms> {

@@ -41,13 +41,24 @@ test("estimates the cheapest panel, the maximum, and the total with a second pan
     seats: [70n, 80n, 90n],
     standby: 5n,
     shadows: 0n,
-    settlementFee: 10n,
-    total: 255n,
-    escrow: 315n,
+    settlementFee: 6n,
+    total: 251n,
+    escrow: 311n,
   });
   const { likelyCost, maxCost, maxTotal, suggestedMaxPrice } = estimate;
-  assert.deepEqual([likelyCost, maxCost, maxTotal, suggestedMaxPrice], [255n, 620n, 620n + 1_020n, 120n]);
+  assert.deepEqual([likelyCost, maxCost, maxTotal, suggestedMaxPrice], [251n, 616n, 616n + 1_016n, 120n]);
   assert.equal(estimate.providers.others.length, 1);
+});
+
+test("the same providers cost the same at any maximum price", async () => {
+  const client = createClient([700n, 800n, 900n, 900n, 9_000n]);
+  for (const priceCeiling of [900n, 1_200n, 10_000n, 50_000n])
+    assert.equal((await estimateJob(client, { package: pkg, options: { token, priceCeiling } })).likelyCost, 2_505n);
+});
+
+test("a price far above the maximum doesn't raise the settlement fee with it", async () => {
+  const estimate = await estimateJob(createClient([70n, 80n, 9_000n]), { package: pkg, options });
+  assert.equal(estimate.options.carrierFee, 12n);
 });
 
 test("uses the suggested maximum price if none is given", async () => {

@@ -1,6 +1,5 @@
-import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core/internal";
+import { isQuorateError, nameKey, RetryableError } from "@quorate/core/internal";
 import { type Address, isAddressEqual } from "viem";
-import { encodeFiles } from "../../common/encode-files.ts";
 import type { TrustPolicy } from "../../market/trust/policy.ts";
 import type { JobClient } from "../client.ts";
 import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
@@ -9,10 +8,10 @@ import { filterTrusted, type KnownProvider, listProviders } from "../steps/offer
 import { compareTerms, type PlannedJob, type TermsComparison } from "../steps/request/compare-terms.ts";
 import { getDefaultWindows } from "../steps/request/job-options.ts";
 import type { RunParameters } from "../types.ts";
-import { fitsTotal } from "./budget.ts";
 import { sortByLikelyPanel } from "./likely-panel.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 import { suggestNoResultFee, suggestSettlementFee } from "./settlement-fee.ts";
+import { describeWork } from "./takers.ts";
 
 /** Parameters of {@link estimateJob}. Those of `runJob` fit. */
 export type EstimateParameters = Omit<RunTerms, "options" | "package"> &
@@ -48,7 +47,6 @@ export async function estimateJob(
   // It takes the arguments of the run or batch that it estimates.
   const names = { ...RUN_PARAMETERS, ...BATCH_PARAMETERS, jobs: true };
   checkJobArguments("estimateJob", [parameters, names], [call, RUN_OPTIONS]);
-  const { manifest, files } = parameters.package;
   const { signal } = call;
 
   const hasPrice = parameters.options.priceCeiling !== undefined;
@@ -66,8 +64,7 @@ export async function estimateJob(
 
   const estimate = estimateWithProviders(providers, client.trustPolicy, {
     ...parameters,
-    requirements: requirementsOf(manifest),
-    packageBytes: encryptedBytes({ manifest, files: encodeFiles(files) }),
+    ...describeWork(parameters.package),
   });
   if (estimate !== undefined) return estimate;
 
@@ -107,8 +104,8 @@ export function estimateWithProviders(
   if (priceCeiling === undefined) return undefined;
 
   const { carrierFee: _fee, ...plain } = resolve(priceCeiling);
-  const raised = { ...plain, carrierFee: parameters.options.carrierFee ?? suggestSettlementFee(trusted, plain) };
-  const { calloutBps: _share, ...priced } = fitsTotal(raised, parameters) ? raised : resolve(priceCeiling);
+  const carrierFee = parameters.options.carrierFee ?? suggestSettlementFee(trusted, { ...parameters, wishes: plain });
+  const { calloutBps: _share, ...priced } = { ...plain, carrierFee };
   const options = { ...priced, calloutBps: parameters.options.calloutBps ?? suggestNoResultFee(trusted, priced) };
 
   const comparison = compare(options);

@@ -1,23 +1,73 @@
-import { type Address, MAX_CALLOUT_BPS, priceJobGas, type TokenTerms } from "@quorate/core/internal";
+import {
+  type Address,
+  defaultCarrierFee,
+  MAX_CALLOUT_BPS,
+  priceJobGas,
+  type TermsObjection,
+  type TokenTerms,
+} from "@quorate/core/internal";
 import type { KnownProvider } from "../steps/offers/list-providers.ts";
+import { compareTerms, type PlannedJob } from "../steps/request/compare-terms.ts";
 import { type JobOptions, resolveJobOptions } from "../steps/request/job-options.ts";
+import { fitsTotal } from "./budget.ts";
+import { suggestMaxPrice } from "./prices.ts";
+
+/** A job whose maximum price is set. `maxTotal` is for so many `jobs` together. */
+type PricedJob = PlannedJob & {
+  readonly wishes: JobOptions;
+  readonly jobs?: number | undefined;
+  readonly maxTotal?: bigint | undefined;
+};
+
+/** What a provider asks for a job, in base units. `minFee` is 0 if it takes the job's settlement fee. */
+type Asking = { readonly price: bigint; readonly minFee: bigint };
+
+/** These follow the providers too, but are set after the settlement fee. */
+const LATER_TERMS: readonly TermsObjection["figure"][] = ["calloutBps", "commitWindow", "revealWindow"];
 
 /**
- * Suggests a settlement fee in base units: what settling costs the providers now, plus a quarter. It's between 5% and
- * 100% of the maximum price. A fee in the options is returned as it is.
+ * Suggests a settlement fee in base units: 5% of the suggested maximum price, or what settling costs now plus a
+ * quarter, if that's more. The job's own maximum price only caps it, unless no provider publishes a price. A fee in the
+ * options is returned as it is.
  *
  * @param providers Those that are trusted and online.
  */
-export function suggestSettlementFee(providers: readonly Pick<KnownProvider, "terms">[], options: JobOptions): bigint {
-  if (options.carrierFee !== undefined) return options.carrierFee;
+export function suggestSettlementFee(providers: readonly KnownProvider[], job: PricedJob): bigint {
+  if (job.wishes.carrierFee !== undefined) return job.wishes.carrierFee;
 
-  const job = resolveJobOptions(options);
-  const rate = getGasRate(listTokenTerms(providers, job.token), job.seats);
-  if (!rate) return job.carrierFee;
+  const options = resolveJobOptions(job.wishes);
+  const { priceCeiling, bond: _, ...unpriced } = options;
+  const rate = getGasRate(listTokenTerms(providers, options.token), options.seats);
+  const forGas = addMargin(priceJobGas(rate, options).settlement);
 
-  const fee = (priceJobGas(rate, job).settlement * 5n) / 4n;
-  if (fee > job.priceCeiling) return job.priceCeiling;
-  return fee > job.carrierFee ? fee : job.carrierFee;
+  const asking = listAsking(providers, { ...job, wishes: { ...unpriced, carrierFee: forGas } });
+  const prices = asking.map(({ price }) => min(price, priceCeiling));
+  const usualPrice = suggestMaxPrice(prices, options) ?? priceCeiling;
+  const demanded = addMargin(getDemandedFee(asking, usualPrice, options.seats));
+  const fee = min(priceCeiling, [forGas, demanded].reduce(max, defaultCarrierFee(usualPrice)));
+
+  // If the total has no room for it, providers add the rest to their prices.
+  return fitsTotal({ ...options, carrierFee: fee }, job) ? fee : min(fee, options.carrierFee);
+}
+
+/** The providers that would take a job once its fees are right, cheapest first. */
+function listAsking(providers: readonly KnownProvider[], job: PlannedJob): readonly Asking[] {
+  const { takers, others } = compareTerms(providers, job);
+
+  return [...takers, ...others]
+    .flatMap(({ price, objections }): Asking[] => {
+      const tooLow = objections.find(({ code }) => code === "SETTLEMENT_FEE_TOO_LOW");
+      const isAble = objections.every((each) => each === tooLow || LATER_TERMS.includes(each.figure));
+      return isAble && price !== undefined ? [{ price, minFee: BigInt(tooLow?.least ?? 0) }] : [];
+    })
+    .sort((a, b) => Number(a.price - b.price));
+}
+
+/** The lowest fee that fills the seats. A provider that the job can do without has no say in it. */
+function getDemandedFee(asking: readonly Asking[], maxPrice: bigint, seats: number): bigint {
+  const fees = asking.filter(({ price }) => price <= maxPrice).map(({ minFee }) => minFee);
+  const lowest = fees.sort((a, b) => Number(a - b)).slice(0, seats);
+  return lowest.at(-1) ?? 0n;
 }
 
 /**
@@ -51,4 +101,17 @@ function getGasRate(terms: readonly TokenTerms[], seats: number): bigint {
     .sort((a, b) => Number(a - b))
     .slice(0, seats);
   return rates[Math.floor((rates.length - 1) / 2)] ?? 0n;
+}
+
+/** Gas may rise before providers make their offers. */
+function addMargin(amount: bigint): bigint {
+  return (amount * 5n) / 4n;
+}
+
+function min(a: bigint, b: bigint): bigint {
+  return a < b ? a : b;
+}
+
+function max(a: bigint, b: bigint): bigint {
+  return a > b ? a : b;
 }

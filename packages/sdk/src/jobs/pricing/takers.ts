@@ -43,14 +43,19 @@ export async function listTrusted(
 /** Compares a job with the terms that the trusted, online providers publish. */
 export async function compareWithTrusted(
   client: JobClient,
-  { manifest, files }: RunParameters["package"],
+  pkg: RunParameters["package"],
   options: PlannedJob["wishes"],
   call: Call,
 ): Promise<TermsComparison> {
   const trusted = await listTrusted(client, call);
-  const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
   const isOrdered = client.contract !== undefined;
-  return compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes, isOrdered });
+  return compareTerms(trusted, { ...describeWork(pkg), wishes: options, isOrdered });
+}
+
+/** What providers price a package by. */
+export function describeWork({ manifest, files }: RunParameters["package"]): Omit<PlannedJob, "wishes"> {
+  const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
+  return { requirements: requirementsOf(manifest), packageBytes };
 }
 
 /**

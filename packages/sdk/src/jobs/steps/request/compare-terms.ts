@@ -126,7 +126,7 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
     const changed = withChanges(job, changes);
     const objections = easiest
       .flatMap((provider) => applyTerms(provider, changed).objections)
-      // The default settlement fee rises with the price.
+      // The price caps the default settlement fee.
       .filter(({ code }) => code !== "SETTLEMENT_FEE_TOO_LOW");
     if (objections.length === 0) return [...changes].map(([figure, to]) => ({ figure, to }));
     // Lower limits mean a lower price.

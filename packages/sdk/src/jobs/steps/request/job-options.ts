@@ -20,7 +20,7 @@ export type JobOptions = {
   readonly priceCeiling: bigint;
   /** What each provider locks. Default: the maximum price. */
   readonly bond?: bigint;
-  /** Settlement fee, for whoever settles. Default: 5% of the maximum price. The workflows raise it to cover gas. */
+  /** Settlement fee, for whoever settles. Workflows set it from published prices and gas. Otherwise 5% of the maximum price. */
   readonly carrierFee?: bigint;
   /** Providers that vote. Default 3. */
   readonly seats?: number;

@@ -4,14 +4,15 @@ import {
   getQuorumBounds,
   JOB_DEFAULTS,
   JOB_LIMITS,
+  type JobOptions,
   type ResolvedJobOptions,
   resolveJobOptions,
   suggestMaxPrice,
   suggestNoResultFee,
   suggestSettlementFee,
 } from "@quorate/sdk/internal/jobs";
-import type { KnownProvider } from "@quorate/sdk/internal/steps";
 import { amountText, type Unit } from "../../../lib/format.ts";
+import type { Supply } from "../../../parts/supply.ts";
 import type { DraftTerms } from "../draft.ts";
 import { createFieldReader, type FieldReader } from "./field-reader.ts";
 
@@ -27,8 +28,8 @@ export type TermsContext = Unit & {
   readonly trustedAsking: readonly bigint[];
   /** What they all ask once the settlement fee is known, which can be less. */
   readonly quoted?: readonly bigint[];
-  /** The selected providers, whose gas costs set the settlement fee. */
-  readonly selected?: readonly KnownProvider[];
+  /** The work, and the selected providers, whose prices and gas costs set the fees. */
+  readonly selected?: Supply;
   /** The program's time limit. */
   readonly wallTimeMs: number;
   /** The windows that fit a single job. */
@@ -59,15 +60,9 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
 
   const { seats, spares, shadows } = size;
   const job = { token, priceCeiling, seats, spares, shadows };
-  const carrierFee = suggestSettlementFee(context.selected ?? [], job);
-  const defaults = resolveJobOptions({
-    token,
-    priceCeiling,
-    carrierFee,
-    calloutBps: suggestNoResultFee(context.selected ?? [], { ...job, carrierFee }),
-    ...(context.fitted ?? getDefaultWindows(context.wallTimeMs, windows)),
-  });
-  // These default to a share of the maximum price, so they stay empty until there is one.
+  const timed = { ...job, ...(context.fitted ?? getDefaultWindows(context.wallTimeMs, windows)) };
+  const defaults = resolveJobOptions(context.selected === undefined ? timed : withFees(timed, context.selected));
+  // These depend on the maximum price, so they stay empty until there is one.
   const readShare = (field: "bond" | "carrierFee"): bigint =>
     problems.priceCeiling !== undefined && !typed[field] ? 0n : amount(field, amountText(defaults[field], decimals));
   const window = { min: windows.minWindow, max: windows.maxWindow };
@@ -87,6 +82,11 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
     ...(typed.setVotes === undefined ? {} : { setVotes: typed.setVotes }),
   });
   return { fields, problems, options: isValid() ? options : undefined };
+}
+
+function withFees(options: JobOptions, { providers, ...work }: Supply): JobOptions {
+  const priced = { ...options, carrierFee: suggestSettlementFee(providers, { ...work, wishes: options }) };
+  return { ...priced, calloutBps: suggestNoResultFee(providers, priced) };
 }
 
 function readPanel(

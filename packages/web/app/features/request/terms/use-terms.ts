@@ -74,8 +74,8 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     const likely = sortByLikelyPanel(filterSelected(all, selection), { seats: Math.min(seats, JOB_LIMITS.seats.max) });
     const [asking, trustedAsking] = [listPrices(all), listPrices(likely)];
     const { wallTimeMs } = parts.manifest.limits;
-    const selected = listSelected(supply, selection);
-    const factors = { ...supply, chainId: network.chainId, wallTimeMs, providers: selected, limits: windows };
+    const selected = { ...supply, providers: listSelected(supply, selection) };
+    const factors = { ...selected, chainId: network.chainId, wallTimeMs, limits: windows };
     const fitted = isBatch ? undefined : fitWindows(factors);
     const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, selected, wallTimeMs, fitted };
     const terms = readTerms(typed, context);
