@@ -2,14 +2,14 @@ import type { ReactNode } from "react";
 import { routes } from "../routes.ts";
 import styles from "./shell.module.css";
 
-/** Takes an address, a job, an order or a transaction. */
+/** Takes a name, an address, an ID or a link. */
 export function SearchBox(): ReactNode {
   return (
     <search className={styles.search}>
       <input
         type="search"
-        aria-label="Search for an address, job, order or transaction"
-        placeholder="Address, job, order or transaction"
+        aria-label="Search for a name, address, ID or link"
+        placeholder="Name, address, ID or link"
         enterKeyHint="search"
         spellCheck={false}
         onKeyDown={({ key, currentTarget: { value } }) => {

@@ -1,32 +1,40 @@
 import { listOrders } from "@quorate/sdk/internal/orders";
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
-import { type Address, type Hex, isAddress, isAddressEqual, isHash } from "viem";
+import { type ReactNode, useEffect } from "react";
+import { type Address, type Hex, isAddressEqual } from "viem";
 import { Redirect } from "wouter";
-import { AddressName, useSession } from "../../connection/index.ts";
+import { AddressName, useDomains, useNames, useProfiles, useSession } from "../../connection/index.ts";
+import { useTaskRuns } from "../../data/task-runs.ts";
 import { count, shortHex } from "../../lib/format.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { type MarketJob, useIsHistoryPartial, useMarket } from "../../market/index.ts";
 import { JobLink, JobTable } from "../../parts/job-table.tsx";
+import { useJobNames, useOwnJobs } from "../../parts/own-jobs.ts";
 import { routes } from "../../routes.ts";
 import { Card, Empty, ErrorNote, Page, Wait } from "../../ui/index.ts";
 import { findId } from "./find.ts";
+import { isMatch, readSearch } from "./read-search.ts";
 
 const MAX_RESULTS = 25;
 
-/** Finds an address, a job, an order or a transaction. */
+/** Finds an account, a job, an order or a transaction, by its ID, its name or a link to it. */
 export default function SearchPage(): ReactNode {
   const [query] = useAddressQuery();
-  const text = (query.get("q") ?? "").trim().toLowerCase();
-  const hex = text.startsWith("0x") ? text : `0x${text}`;
+  const search = readSearch(query.get("q") ?? "");
 
   return (
     <Page title="Search">
-      {isAddress(hex) && <ByAddress key={hex} address={hex} />}
-      {isHash(hex) && <ById key={hex} id={hex} />}
-      {!isAddress(hex) && !isHash(hex) && <ByPart text={text} />}
+      {search.kind === "page" && <OpenPage fragment={search.fragment} />}
+      {search.kind === "address" && <ByAddress key={search.address} address={search.address} />}
+      {search.kind === "id" && <ById key={search.id} id={search.id} />}
+      {search.kind === "text" && <ByText text={search.text} />}
     </Page>
   );
+}
+
+/** The router's own redirect would move a fragment's query to where the host sees it. */
+function OpenPage({ fragment }: { readonly fragment: string }): undefined {
+  useEffect(() => location.replace(fragment), [fragment]);
 }
 
 function ById({ id }: { readonly id: Hex }): ReactNode {
@@ -101,11 +109,76 @@ function ByAddress({ address }: { readonly address: Address }): ReactNode {
   );
 }
 
-function ByPart({ text }: { readonly text: string }): ReactNode {
-  const { model } = useMarket("model");
-  const jobs = [...model.jobs.values()].filter(({ facts }) => text !== "" && facts.jobId.includes(text));
-  if (jobs.length > 0) return <Jobs title="Jobs with this in their ID" jobs={jobs.reverse()} />;
-  return <Empty>Nothing was found. Enter a whole address, job ID, order ID or transaction hash.</Empty>;
+function ByText({ text }: { readonly text: string }): ReactNode {
+  const { model, isCurrent } = useMarket("model", "isCurrent");
+  const { profiles, isLoaded } = useProfiles();
+  const domains = useDomains();
+  const getLabel = useNames();
+  const getJobName = useJobNames();
+  const { network, networkKey } = useSession();
+  const { value: runs = [] } = useTaskRuns(networkKey);
+  const { records } = useOwnJobs();
+
+  const all = [...model.jobs.values()].reverse();
+  const known = [
+    ...profiles.keys(),
+    ...domains.flatMap(({ info }) => info?.provider ?? []),
+    ...all.flatMap(({ facts }) => [facts.request.requester, ...facts.terms.places.map(({ provider }) => provider)]),
+  ];
+  const addresses = [...new Set(known.map((address) => address.toLowerCase() as Address))];
+
+  const accounts = addresses.filter((id) => isMatch(text, { id, name: getLabel(id).name }));
+  const batches = runs.filter(({ label }) => isMatch(text, { name: label }));
+  const jobs = all.filter(({ facts: { jobId } }) => isMatch(text, { id: jobId, name: getJobName(jobId) }));
+  const unlisted = records
+    .filter(({ chainId, market }) => chainId === network.chainId && isAddressEqual(market, network.market))
+    .filter(({ jobId, label }) => !model.jobs.has(jobId) && isMatch(text, { id: jobId, name: label }));
+
+  if (accounts.length + batches.length + jobs.length + unlisted.length === 0) {
+    if (!isCurrent || !isLoaded) return <Wait>Looking for it</Wait>;
+    return <Empty>Nothing was found. Enter a name, an address, an ID or a link. Only your own jobs have names.</Empty>;
+  }
+
+  return (
+    <>
+      <Links title="Providers and other accounts">
+        {accounts.map((address) => (
+          <li key={address} className="row">
+            <AddressName address={address} />
+            <a href={routes.search(address)}>
+              <code>{shortHex(address)}</code>
+            </a>
+          </li>
+        ))}
+      </Links>
+      <Links title="Your programs with many inputs">
+        {batches.map(({ id, label }) => (
+          <li key={id}>
+            <a href={routes.tasks(id)}>{label}</a>
+          </li>
+        ))}
+      </Links>
+      {jobs.length > 0 && <Jobs title="Jobs" jobs={jobs} />}
+      <Links title="Your unpaid and older jobs">
+        {unlisted.map(({ jobId }) => (
+          <li key={jobId}>
+            <JobLink jobId={jobId} />
+          </li>
+        ))}
+      </Links>
+    </>
+  );
+}
+
+function Links({ title, children }: { readonly title: string; readonly children: readonly ReactNode[] }): ReactNode {
+  if (children.length === 0) return undefined;
+  return (
+    <Card isPlain title={title}>
+      <ul className="stack-tight" aria-label={title}>
+        {children.slice(0, MAX_RESULTS)}
+      </ul>
+    </Card>
+  );
 }
 
 function Jobs({ title, jobs }: { readonly title: string; readonly jobs: readonly MarketJob[] }): ReactNode {
