@@ -1,4 +1,5 @@
 import { tokensOf } from "@quorate/chain/internal";
+import { ZodError } from "zod";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { wholeNumber } from "../../lib/format.ts";
 
@@ -99,6 +100,30 @@ export function parseNetworkDraft(draft: NetworkDraft, base: NetworkConfig | und
     ...(index === "" ? {} : { index }),
     ...(Object.keys(rpcLimits).length === 0 ? {} : { rpcLimits }),
   });
+}
+
+/** What to enter in a field that the schema refuses. */
+const ADVICE: NetworkDraft = {
+  name: "Enter a name of up to 60 characters.",
+  chainId: "Enter a whole number above 0.",
+  market: "Enter an address: 0x and 40 hexadecimal characters.",
+  queryMarket: "Enter an address: 0x and 40 hexadecimal characters.",
+  fromBlock: "Enter a whole number.",
+  confirmations: "Enter a whole number from 1 to 1000.",
+  firstVisitBlocks: "Enter a whole number from 1 to 10 million.",
+  index: "Enter a web address that starts with https://.",
+  rpc: "Enter 1 to 8 web addresses that start with https://, one per line.",
+  rpcBatch: "Enter a whole number above 0.",
+  relays: "Enter web addresses that start with https://, one per line.",
+  domains: "Enter web addresses that start with https://, one per line.",
+  tokens: "Enter a token's address, symbol and decimals on each line.",
+};
+
+/** Advice for each field that an error of {@link parseNetworkDraft} is about. Empty if it's about anything else. */
+export function findFieldProblems(error: unknown): Partial<NetworkDraft> {
+  const issues = error instanceof Error && error.cause instanceof ZodError ? error.cause.issues : [];
+  const fields = issues.map(({ path: [name] }) => (name === "rpcLimits" ? "rpcBatch" : name) as keyof NetworkDraft);
+  return fields.every((name) => name in ADVICE) ? Object.fromEntries(fields.map((name) => [name, ADVICE[name]])) : {};
 }
 
 function lines(text: string): string[] {

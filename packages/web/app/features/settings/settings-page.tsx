@@ -25,7 +25,7 @@ import {
   TextField,
   Wait,
 } from "../../ui/index.ts";
-import { type NetworkDraft, parseNetworkDraft, toNetworkDraft } from "./network-draft.ts";
+import { findFieldProblems, type NetworkDraft, parseNetworkDraft, toNetworkDraft } from "./network-draft.ts";
 
 /** Networks, appearance, and what this browser keeps. */
 export default function SettingsPage(): ReactNode {
@@ -108,15 +108,25 @@ function NetworkEditor({
   const [draft, setDraft] = useState(first);
   const [json, setJson] = useState("");
   const [error, setError] = useState<unknown>();
+  const [problems, setProblems] = useState<Partial<NetworkDraft>>({});
   const field = (key: keyof NetworkDraft, label: string, more: { hint?: string; rows?: number } = {}): ReactNode => (
-    <TextField label={label} value={draft[key]} onChange={(value) => setDraft({ ...draft, [key]: value })} {...more} />
+    <TextField
+      label={label}
+      value={draft[key]}
+      error={problems[key]}
+      onChange={(value) => setDraft({ ...draft, [key]: value })}
+      {...more}
+    />
   );
-  const attempt = (read: () => NetworkConfig): void => {
+  const attempt = (read: () => NetworkConfig, findProblems?: typeof findFieldProblems): void => {
     setError(undefined);
+    setProblems({});
     try {
       onSave(read());
     } catch (thrown) {
-      setError(thrown);
+      const found = findProblems?.(thrown) ?? {};
+      setProblems(found);
+      if (Object.keys(found).length === 0) setError(thrown);
     }
   };
   return (
@@ -147,10 +157,11 @@ function NetworkEditor({
         hint: "One per line: address, symbol, decimals. On well-known chains, a symbol such as USDC is enough.",
       })}
       <div className="row">
-        <Button kind="primary" onPress={() => attempt(() => parseNetworkDraft(draft, base))}>
+        <Button kind="primary" onPress={() => attempt(() => parseNetworkDraft(draft, base), findFieldProblems)}>
           Save and use
         </Button>
         <Button onPress={onClose}>Cancel</Button>
+        <span role="status">{Object.keys(problems).length > 0 && "Correct the marked fields."}</span>
       </div>
       <Disclosure title="Paste settings as JSON">
         <div className="stack">

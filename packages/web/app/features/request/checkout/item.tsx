@@ -26,5 +26,6 @@ export function Item({ order }: { readonly order: Order }): ReactNode {
 function describeBatch({ tasks, jobs, seconds }: NonNullable<Order["batch"]>): string {
   const runs = tasks.tasks.length;
   if (seconds === undefined) return `${count(runs, "run")}. The preview shows how many jobs they need.`;
+  if (jobs === 1) return `${count(runs, "run")}, in 1 job of about ${formatDuration(seconds)}.`;
   return `${count(runs, "run")}, in ${count(jobs, "job")} of about ${formatDuration(seconds)} each.`;
 }

@@ -130,6 +130,13 @@ const steps: Readonly<Record<Exclude<RunStep, "finality">, string>> = {
   returning: "Sending back what's left",
 };
 
+function describePaid(opened: number, jobs: number): string {
+  if (opened === jobs) return "Everything is paid for. You may close this page, and come back for the results.";
+  if (jobs === 1)
+    return "The job isn't paid for yet. Keep this tab open until it is. If you close it, you can continue later without paying twice.";
+  return `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this tab open until all are. If you close it, you can continue later without paying twice.`;
+}
+
 function ProgressCard({ run, running }: { readonly run: TaskRun; readonly running: Running }): ReactNode {
   const { account, networkKey } = useSession();
   const { costs, perJob, wishes } = run;
@@ -182,13 +189,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {step === undefined || step === "finality" ? undefined : (
           <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
         )}
-        {isDone || isOutdated(running) ? undefined : (
-          <p className="soft">
-            {opened === jobs
-              ? "Everything is paid for. You may close this page, and come back for the results."
-              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this tab open until all are. If you close it, you can continue later without paying twice.`}
-          </p>
-        )}
+        {isDone || isOutdated(running) ? undefined : <p className="soft">{describePaid(opened, jobs)}</p>}
         {step === undefined || step === "returning" || opened === jobs ? undefined : (
           <div className="row">
             <Button onPress={running.stop}>Stop paying</Button>

@@ -4,6 +4,9 @@ import { useRequester, useSession } from "../../../../connection/index.ts";
 import { keepTrying } from "../../../../lib/keep-trying.ts";
 import { addOffer } from "./offers.ts";
 
+/** The last job's offers. They outlast its list, which a payment replaces until the wallet declines. */
+let last: { readonly jobId: string; readonly received: readonly ReceivedOffer[] } | undefined;
+
 /** Collects offers while the page shows them. If the trust policy changes, the same offers are judged again. */
 export function useOffers(record: JobRecord): {
   readonly received: readonly ReceivedOffer[];
@@ -12,12 +15,15 @@ export function useOffers(record: JobRecord): {
 } {
   const requester = useRequester();
   const { relays, publicClient } = useSession();
-  const [received, setReceived] = useState<readonly ReceivedOffer[]>([]);
+  const [received, setReceived] = useState(last?.jobId === record.jobId ? last.received : []);
   const [error, setError] = useState<unknown>();
   const [isListening, setListening] = useState(true);
   const latest = useRef(requester);
   latest.current = requester;
   const { jobId } = record;
+  useEffect(() => {
+    last = { jobId, received };
+  }, [jobId, received]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: other relays or another chain are other offers
   useEffect(() => {
     const controller = new AbortController();
