@@ -83,7 +83,9 @@ test("the list of jobs is filtered by status, requester, provider and id, newest
   const logs = [opened(testHash(1), 1), settled(testHash(1), 2, allAligned), opened(testHash(2), 3)];
   const { jobs } = foldLogs(emptyModel, logs, markets);
   const ids = (query: string, account = testAddress(0)): string[] =>
-    filterJobs(jobs.values(), readFilter(new URLSearchParams(query)), account).map(({ facts }) => facts.jobId);
+    filterJobs(jobs.values(), readFilter(new URLSearchParams(query)), [account.toLowerCase()]).map(
+      ({ facts }) => facts.jobId,
+    );
   assert.deepEqual(ids(""), [testHash(2), testHash(1)]);
   assert.deepEqual(ids("status=accepted"), [testHash(1)]);
   assert.deepEqual(ids("status=open"), [testHash(2)]);
@@ -101,7 +103,7 @@ test("a job whose providers agreed on a failure is listed with those that have n
   ]);
   const { jobs } = foldLogs(emptyModel, logs, markets);
   const ids = (status: string): string[] =>
-    filterJobs(jobs.values(), readFilter(new URLSearchParams({ status })), undefined).map(({ facts }) => facts.jobId);
+    filterJobs(jobs.values(), readFilter(new URLSearchParams({ status })), []).map(({ facts }) => facts.jobId);
   assert.deepEqual(ids("accepted"), [testHash(1)]);
   assert.deepEqual(ids("inconclusive"), [testHash(4), testHash(3), testHash(2)]);
 });

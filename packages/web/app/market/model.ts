@@ -35,6 +35,8 @@ export type Movement = Position & {
   readonly token: Address;
   /** Base units. */
   readonly amount: bigint;
+  /** The wallet that a deposit came from, or a withdrawal went to. */
+  readonly wallet?: Address;
 };
 
 /** A question on chain. */
@@ -180,13 +182,14 @@ function locate({ timestamp, blockNumber, logIndex, transactionHash }: StoredLog
 }
 
 function toTransfer(
-  {
-    name,
-    args: { account, token, amount },
-  }: Extract<MarketEvent | QueryMarketEvent, { name: "Deposited" | "Withdrawn" }>,
+  event: Extract<MarketEvent | QueryMarketEvent, { name: "Deposited" | "Withdrawn" }>,
   log: StoredLog,
 ): Movement {
-  return { ...locate(log), kind: name === "Deposited" ? "deposited" : "withdrawn", account, token, amount };
+  const { account, token, amount } = event.args;
+  const transfer = { ...locate(log), account, token, amount };
+  return event.name === "Deposited"
+    ? { ...transfer, kind: "deposited", wallet: event.args.payer }
+    : { ...transfer, kind: "withdrawn", wallet: event.args.to };
 }
 
 function foldQuestions(draft: Draft, event: QueryMarketEvent, log: StoredLog): void {

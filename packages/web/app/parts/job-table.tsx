@@ -42,12 +42,13 @@ export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode
 }
 
 const jobColumn: Column<MarketJob> = { title: "Job", cell: ({ facts }) => <JobLink jobId={facts.jobId} /> };
+const requesterColumn: Column<MarketJob> = { title: "Requested by", cell: (job) => <JobRequester job={job} /> };
 const statusColumn: Column<MarketJob> = { title: "Status", cell: (job) => <JobStatusCell job={job} /> };
 const providersColumn: Column<MarketJob> = { title: "Providers", cell: ({ facts }) => facts.terms.seats };
 
 const columns: readonly Column<MarketJob>[] = [
   jobColumn,
-  { title: "Requested by", cell: (job) => <JobRequester job={job} /> },
+  requesterColumn,
   statusColumn,
   providersColumn,
   {
@@ -77,12 +78,13 @@ export function JobTable({
   /** Leaves out the number of providers. */
   readonly isShort?: boolean;
   /** Replaces the cells that say more about your own jobs. */
-  readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };
+  readonly cells?: Readonly<Partial<Record<"job" | "requester" | "status", Column<MarketJob>["cell"]>>>;
 }): ReactNode {
   const shown = isShort ? columns.filter((column) => column !== providersColumn) : columns;
   const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
     const getOwnCell = () => {
       if (column === jobColumn) return cells.job;
+      if (column === requesterColumn) return cells.requester;
       if (column === statusColumn) return cells.status;
       return undefined;
     };

@@ -1,10 +1,10 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { useMemo } from "react";
-import { type Address, isAddressEqual } from "viem";
+import type { Address } from "viem";
 import { useSession } from "../../connection/index.ts";
-import { getPayer, useTaskRuns } from "../../data/task-runs.ts";
 import { useEachBlock, useHub, useMarket, useMarketIs } from "../../market/index.ts";
 import { type Entry, getLedger, sumEntries } from "../../market/ledger.ts";
+import { useOwnAccounts } from "../../parts/own-accounts.ts";
 
 /** An account's entries, including those of the accounts that pay for its batches. */
 export type Ledger = {
@@ -26,11 +26,7 @@ export function useLedger(owner: Address, token: Address): Ledger {
   const { network, networkKey, publicClient } = useSession();
   const { model } = useMarket("model");
   const hub = useHub();
-  const { value: runs } = useTaskRuns(networkKey);
-  const accounts = useMemo(() => {
-    const own = (runs ?? []).filter((run) => run.purse !== undefined && isAddressEqual(run.owner, owner));
-    return [owner, ...new Set(own.map(getPayer))];
-  }, [runs, owner]);
+  const accounts = useOwnAccounts(owner);
   const entries = useMemo(() => getLedger(model, accounts, token), [model, accounts, token]);
   const isCurrent = useMarketIs((state) => state.isCurrent && state.cursor >= 0);
   const { data, error } = useEachBlock({

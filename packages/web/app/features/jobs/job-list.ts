@@ -11,7 +11,7 @@ export type StatusFilter = (typeof statusFilters)[number];
 /** What the list of jobs shows. */
 export type JobFilter = {
   readonly status: StatusFilter;
-  /** Only those that the connected account asked for. */
+  /** Only those that the connected account asked for, also in a batch. */
   readonly isMine: boolean;
   readonly provider: Address | undefined;
   readonly token: Address | undefined;
@@ -59,11 +59,12 @@ function addressIn(query: URLSearchParams, name: string): Address | undefined {
  * Jobs that a filter lets through, newest first.
  *
  * @param jobs - Oldest first.
+ * @param accounts - The user's own, in lowercase.
  */
 export function filterJobs(
   jobs: Iterable<MarketJob>,
   filter: JobFilter,
-  account: Address | undefined,
+  accounts: readonly string[],
 ): readonly MarketJob[] {
   const provider = filter.provider?.toLowerCase();
   const token = filter.token?.toLowerCase();
@@ -71,7 +72,7 @@ export function filterJobs(
   return [...jobs]
     .filter(({ facts }) => {
       const { request, terms, jobId } = facts;
-      if (filter.isMine && request.requester.toLowerCase() !== account?.toLowerCase()) return false;
+      if (filter.isMine && !accounts.includes(request.requester.toLowerCase())) return false;
       if (token !== undefined && terms.token.toLowerCase() !== token) return false;
       if (provider !== undefined && !terms.places.some((place) => place.provider.toLowerCase() === provider))
         return false;

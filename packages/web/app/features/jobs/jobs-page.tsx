@@ -6,6 +6,7 @@ import { count, formatInteger, shortHex } from "../../lib/format.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { useMarket } from "../../market/index.ts";
 import { Age, JobLink, JobTable } from "../../parts/job-table.tsx";
+import { useOwnAccounts } from "../../parts/own-accounts.ts";
 import { listSeatedProviders } from "../../parts/seats.ts";
 import { routes } from "../../routes.ts";
 import { Badge, Button, ButtonLink, Card, Checkbox, Empty, ErrorNote, Page, Select, Wait } from "../../ui/index.ts";
@@ -25,12 +26,13 @@ const statusOptions: readonly { readonly id: StatusFilter; readonly label: strin
 export default function JobsPage(): ReactNode {
   const { model, isCurrent } = useMarket("model", "isCurrent");
   const { account } = useSession();
+  const accounts = useOwnAccounts(account?.address);
   const [query, setQuery] = useAddressQuery();
   const filter = readFilter(query);
   const cells = useRunCells();
   const jobs = useMemo(
-    () => filterJobs(model.jobs.values(), readFilter(query), account?.address),
-    [model.jobs, query, account?.address],
+    () => filterJobs(model.jobs.values(), readFilter(query), accounts),
+    [model.jobs, query, accounts],
   );
   const pages = Math.max(1, Math.ceil(jobs.length / PAGE_SIZE));
   const page = Math.min(filter.page, pages);
@@ -167,9 +169,10 @@ function distinct(addresses: readonly Address[]): readonly Address[] {
 function OwnJobs(): ReactNode {
   const { model } = useMarket("model");
   const { account } = useSession();
+  const accounts = useOwnAccounts(account?.address);
   const jobs = useMemo(
-    () => filterJobs(model.jobs.values(), { ...readFilter(new URLSearchParams()), isMine: true }, account?.address),
-    [model.jobs, account?.address],
+    () => filterJobs(model.jobs.values(), { ...readFilter(new URLSearchParams()), isMine: true }, accounts),
+    [model.jobs, accounts],
   );
   const cells = useRunCells();
   if (account === undefined || jobs.length === 0) return;

@@ -1,15 +1,33 @@
 import { getRunCost } from "@quorate/sdk/internal/jobs";
 import type { ComponentProps, ReactNode } from "react";
-import { Amount } from "../../connection/index.ts";
+import type { Address } from "viem";
+import { AddressName, Amount, useSession } from "../../connection/index.ts";
+import { JobRequester } from "../../parts/job-requester.tsx";
 import { JobLink, JobStatusCell, type JobTable } from "../../parts/job-table.tsx";
+import { useOwnAccounts } from "../../parts/own-accounts.ts";
+import { useFindBatch } from "../../parts/own-batches.ts";
+import { useJobNames } from "../../parts/own-jobs.ts";
 import { useOwnRuns } from "../../parts/own-runs.ts";
+import { routes } from "../../routes.ts";
 import { Badge } from "../../ui/index.ts";
 
 /** Cells of the job table that show what only this browser knows: which jobs belong together, and which result was wrong. */
 export function useRunCells(): NonNullable<ComponentProps<typeof JobTable>["cells"]> {
   const { findRun } = useOwnRuns();
+  const findBatch = useFindBatch();
+  const getName = useJobNames();
+  const { account } = useSession();
+  const accounts = useOwnAccounts(account?.address);
   return {
     job({ facts: { jobId, terms } }) {
+      const batch = findBatch(jobId);
+      if (batch !== undefined)
+        return (
+          <a style={{ overflowWrap: "anywhere" }} href={routes.tasks(batch.id)}>
+            {getName(jobId) ?? batch.label}
+          </a>
+        );
+
       const run = findRun(jobId);
       if (run === undefined || run.attempts.length < 2) return <JobLink jobId={jobId} />;
       const cost = (
@@ -34,6 +52,10 @@ export function useRunCells(): NonNullable<ComponentProps<typeof JobTable>["cell
           {renderRound()}
         </div>
       );
+    },
+    requester(job) {
+      const isOwn = account !== undefined && accounts.includes(job.facts.request.requester.toLowerCase() as Address);
+      return isOwn ? <AddressName address={account.address} /> : <JobRequester job={job} />;
     },
     status(job) {
       const attempt = findRun(job.facts.jobId)?.attempts.find(({ jobId }) => jobId === job.facts.jobId);

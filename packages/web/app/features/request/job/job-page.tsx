@@ -6,6 +6,7 @@ import { useSession } from "../../../connection/index.ts";
 import { removePurchase } from "../../../data/purchases.ts";
 import { shortHex } from "../../../lib/format.ts";
 import { useHub, useMarket } from "../../../market/index.ts";
+import { useFindBatch } from "../../../parts/own-batches.ts";
 import { useNews } from "../../../parts/use-news.tsx";
 import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
@@ -50,6 +51,8 @@ function Job({ jobId, page }: { readonly jobId: Hex; readonly page: PageRun }): 
   const word = getBadge(page);
   const state = getNews(page);
   const news = useNews(title, state);
+  const isLoadingResult = stage === "settled" && page.wait?.reason !== "finality";
+  const batch = useFindBatch()(jobId);
 
   const firstId = page.first.jobId;
   const hasEnded = state === "done" || state === "failed";
@@ -65,11 +68,19 @@ function Job({ jobId, page }: { readonly jobId: Hex; readonly page: PageRun }): 
       actions={
         <>
           {word === undefined ? undefined : <Badge tone={word.tone}>{word.text}</Badge>}
-          {news.button}
+          {isLoadingResult ? undefined : news.button}
         </>
       }
     >
       {error === undefined || error === null ? undefined : <ErrorNote error={error} />}
+      {batch && (
+        <Note>
+          <p>This job is part of a run with many inputs. Its results are in that run's table.</p>
+          <ButtonLink isSmall href={routes.tasks(batch.id)}>
+            See the results
+          </ButtonLink>
+        </Note>
+      )}
       <Stage page={page} />
       {stage === "opening" ? <FirstRound page={page} /> : undefined}
     </Page>

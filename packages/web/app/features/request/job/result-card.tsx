@@ -5,6 +5,7 @@ import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName, useSession } from "../../../connection/index.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
+import { useFindBatch } from "../../../parts/own-batches.ts";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
 import { Button, Card, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
@@ -32,6 +33,8 @@ export function ResultCard({
 }): ReactNode {
   const { output, error, draft = emptyDraft, canSend, resume } = page;
   const { account } = useSession();
+  // Such a job's output is an archive, which only its batch's page can show.
+  const isInBatch = useFindBatch()(record.jobId) !== undefined;
   const [isSharing, setSharing] = useState(false);
   const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
   const headings = useMemo(() => getHeadings(draft), [draft]);
@@ -99,9 +102,11 @@ export function ResultCard({
           />
         </Suspense>
       ) : undefined}
-      <section className="stack" aria-label="Result">
-        <ResultView bytes={output.bytes} name={getFileName(record)} headings={headings} summary={summary} />
-      </section>
+      {isInBatch ? undefined : (
+        <section className="stack" aria-label="Result">
+          <ResultView bytes={output.bytes} name={getFileName(record)} headings={headings} summary={summary} />
+        </section>
+      )}
       {output.recomputed ? undefined : (
         <p className="soft small">
           <AddressName address={output.from} /> computed it, and its hash matches the one on the chain:{" "}
