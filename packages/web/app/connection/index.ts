@@ -1,3 +1,4 @@
+export { type ChosenProvider, markChosen } from "./chosen.ts";
 export {
   AddressName,
   NamesProvider,
@@ -13,7 +14,6 @@ export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";
 export { Amount, useBalances, useSpendable, useToken } from "./tokens.tsx";
 export {
-  type ChosenProvider,
   chooseFor,
   type Trust,
   trustToJson,

@@ -4,6 +4,7 @@ import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import { exclusively } from "../data/db.ts";
 import { readSetting, useSetting, writeSetting } from "../data/settings.ts";
 import { useMarket } from "../market/index.ts";
+import { addRemovals, type ChosenProvider, isStillChosen, markChosen, type Removals } from "./chosen.ts";
 import { trustKey } from "./networks.ts";
 import { useSession } from "./session-provider.tsx";
 
@@ -11,6 +12,7 @@ import { useSession } from "./session-provider.tsx";
 export type Trust = {
   readonly isLoaded: boolean;
   readonly policy: TrustPolicy;
+  readonly removals: Removals;
   /** The providers' track records, from the jobs that the policy counts. */
   readonly history: TrustedHistory;
   /** Replaces the policy; refuses one that cannot be used. */
@@ -19,13 +21,15 @@ export type Trust = {
   readonly allow: (provider: Address, organization?: string) => Promise<void>;
   /** The same for several providers, in one write. */
   readonly allowAll: (providers: readonly ChosenProvider[]) => Promise<void>;
-  /** Takes a provider off both lists. */
-  readonly forget: (provider: Address) => Promise<void>;
+  /** Takes a provider off both lists. Jobs for which it was picked before `at` lose it too. Default: now. */
+  readonly forget: (provider: Address, at?: number) => Promise<void>;
   /** Puts a provider on the deny list, and takes it off the trust list. */
   readonly deny: (provider: Address, reason?: string) => Promise<void>;
 };
 
 const strictest: TrustPolicy = parseTrustPolicy({ version: 1 });
+
+const NO_REMOVALS: Removals = {};
 
 /** A policy as JSON: amounts become decimal strings. */
 export function trustToJson(policy: TrustPolicy): unknown {
@@ -48,6 +52,8 @@ export function useTrust(): Trust {
   const key = trustKey(networkKey);
   const stored = useSetting<unknown>(key);
   const policy = useMemo(() => readPolicy(stored.value), [stored.value]);
+  const removalsKey = `removed/${networkKey}`;
+  const removals = useSetting<Removals>(removalsKey);
   const requester = account?.address ?? zeroAddress;
   const history = useMemo(
     () =>
@@ -59,21 +65,25 @@ export function useTrust(): Trust {
       ),
     [model.jobs, policy, requester, members],
   );
-  const save = async (next: unknown): Promise<void> => {
-    await stored.write(trustToJson(parseTrustPolicy(next)));
-  };
   // From what is stored now, one change at a time: two presses in a row, or two tabs, must not undo each other.
-  const change = async (edit: (current: TrustPolicy) => TrustPolicy): Promise<void> => {
-    await exclusively(key, async () => save(edit(readPolicy(await readSetting(key)))));
-  };
+  const change = (edit: (current: TrustPolicy) => unknown, at = Date.now()): Promise<void> =>
+    exclusively(key, async () => {
+      const current = readPolicy(await readSetting(key));
+      const next = parseTrustPolicy(edit(current));
+
+      // This comes first, since a removal means nothing while its provider is still on the list.
+      await writeSetting(removalsKey, addRemovals((await readSetting(removalsKey)) ?? {}, current, next, at));
+      await stored.write(trustToJson(next));
+    });
   return {
-    isLoaded: stored.isLoaded,
+    isLoaded: stored.isLoaded && removals.isLoaded,
     policy,
+    removals: removals.value ?? NO_REMOVALS,
     history,
-    save,
+    save: (next) => change(() => next),
     allow: (provider, organization) => change((current) => withAllowed(current, { provider, organization })),
     allowAll: (providers) => change((current) => providers.reduce(withAllowed, current)),
-    forget: (provider) => change((current) => without(current, provider)),
+    forget: (provider, at) => change((current) => without(current, provider), at),
     deny: (provider, reason) =>
       change((current) => {
         const next = without(current, provider);
@@ -81,9 +91,6 @@ export function useTrust(): Trust {
       }),
   };
 }
-
-/** A provider that may compute one job. */
-export type ChosenProvider = { readonly provider: Address; readonly organization?: string | undefined };
 
 const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
 
@@ -93,7 +100,7 @@ const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function chooseFor(jobId: Hex, providers: readonly ChosenProvider[]): Promise<void> {
-  await writeSetting(chosenFor(jobId), providers);
+  await writeSetting(chosenFor(jobId), markChosen(providers));
 }
 
 /** Whom the visitor trusts with one job: those chosen for it alone, or else the trust list. */
@@ -103,8 +110,8 @@ export function useJobTrust(
   const trust = useTrust();
   const { isLoaded, value: chosen } = useSetting<readonly ChosenProvider[]>(chosenFor(jobId));
   const policy = useMemo(
-    () => (chosen === undefined ? trust.policy : policyFor(trust.policy, chosen)),
-    [trust.policy, chosen],
+    () => (chosen === undefined ? trust.policy : policyFor(trust.policy, chosen, trust.removals)),
+    [trust.policy, chosen, trust.removals],
   );
   return {
     ...trust,
@@ -114,12 +121,16 @@ export function useJobTrust(
   };
 }
 
-/** A policy that takes these providers alone. A block still counts, since it may be newer than the choice. */
-function policyFor(policy: TrustPolicy, chosen: readonly ChosenProvider[]): TrustPolicy {
+/** A policy that takes these providers alone. A block still counts, and so does a removal since the choice. */
+function policyFor(policy: TrustPolicy, chosen: readonly ChosenProvider[], removals: Removals): TrustPolicy {
   const isChosen = (entry: ChosenProvider): boolean =>
     chosen.some(({ provider }) => isAddressEqual(provider, entry.provider));
   const known = policy.allow.filter(isChosen);
-  const others = chosen.filter(({ provider }) => !known.some((entry) => isAddressEqual(entry.provider, provider)));
+  const others = chosen
+    .filter(({ provider }) => !known.some((entry) => isAddressEqual(entry.provider, provider)))
+    // A job that is under way keeps a choice that was stored without a time.
+    .filter((entry) => isStillChosen({ chosenAt: 0, ...entry }, policy, removals))
+    .map(({ chosenAt: _, ...entry }) => entry);
   return {
     ...policy,
     accept: "allow-list",

@@ -29,7 +29,13 @@ export async function priceExample(
   const files = new Map([[program, utf8(source)]]).set(story.file, utf8(story.table));
   const supply = getSupply(await listProviders(relays, { signal }), policy, { manifest, files });
   const { seats } = JOB_DEFAULTS;
-  const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen: undefined, seats });
+  const selection = selectProviders(supply, {
+    policy,
+    removals: {},
+    founders: network.foundingProviders,
+    chosen: undefined,
+    seats,
+  });
   const getPrices = (carrierFee: bigint): readonly bigint[] => {
     const candidates = listCandidates(supply, { token, carrierFee });
     const selected = listPrices(filterSelected(candidates, selection));

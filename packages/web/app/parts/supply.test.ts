@@ -3,6 +3,7 @@ import { it } from "node:test";
 import type { Address, Requirements } from "@quorate/core/internal";
 import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { testAddress } from "@quorate/testkit";
+import { addRemovals, type ChosenProvider, markChosen, type Removals } from "../connection/chosen.ts";
 import { compareWithFounders, listCandidates, selectProviders } from "./supply.ts";
 
 const [dollars, ether] = [testAddress(1), testAddress(2)];
@@ -53,13 +54,13 @@ it("a provider that allows less says what to change, before anything is sent", (
 
 const entries = (...numbers: number[]) => numbers.map((number) => ({ provider: testAddress(number) }));
 
-function select(policy: object, chosen?: ReturnType<typeof entries>): Record<string, unknown> {
+function select(policy: object, chosen?: readonly ChosenProvider[], removals: Removals = {}): Record<string, unknown> {
   const founders = entries(3, 4, 5).map((entry) => ({ ...entry, name: "Founder" }));
-  const selection = selectProviders(
+  const { agreed, proposed } = selectProviders(
     { providers: [byProfile("Online", dollars, 1n)] },
-    { policy: parseTrustPolicy({ version: 1, ...policy }), founders, chosen, seats: 3 },
+    { policy: parseTrustPolicy({ version: 1, ...policy }), removals, founders, chosen, seats: 3 },
   );
-  const lists = Object.entries(selection);
+  const lists = Object.entries({ agreed, proposed });
   return Object.fromEntries(lists.map(([name, list]) => [name, list.map(({ provider }) => ({ provider }))]));
 }
 
@@ -69,7 +70,25 @@ it("proposes the founding providers to a newcomer, but doesn't count them as agr
 
 it("never proposes or selects a blocked provider", () => {
   assert.deepEqual(select({ allow: entries(3), deny: entries(4) }), { agreed: entries(3), proposed: entries(5) });
-  assert.deepEqual(select({ deny: entries(4) }, entries(4, 6)), { agreed: entries(6), proposed: [] });
+  assert.deepEqual(select({ deny: entries(4) }, markChosen(entries(4, 6))), { agreed: entries(6), proposed: [] });
+});
+
+const remove = (number: number, at: number) =>
+  addRemovals({}, { allow: entries(3, number) }, { allow: entries(3) }, at);
+
+it("never proposes a founding provider that the user has removed", () => {
+  assert.deepEqual(select({}, undefined, remove(4, 1)), { agreed: [], proposed: entries(3, 5) });
+});
+
+it("a choice for one job loses a provider that is removed later, until it's trusted or chosen again", () => {
+  const chosen = markChosen(entries(6, 7), 10);
+  assert.deepEqual(select({}, chosen, remove(6, 11)).agreed, entries(7));
+  assert.deepEqual(select({}, chosen, remove(6, 10)).agreed, entries(6, 7));
+  assert.deepEqual(select({ allow: entries(6) }, chosen, remove(6, 11)).agreed, entries(6, 7));
+});
+
+it("a stored choice without a time keeps only trusted providers", () => {
+  assert.deepEqual(select({ allow: entries(6) }, entries(6, 7)).agreed, entries(6));
 });
 
 it("proposes nobody to a user who trusts enough providers or has another rule", () => {

@@ -7,7 +7,7 @@ import {
   type TrustPolicy,
 } from "@quorate/sdk/internal/steps";
 import { type Address, isAddressEqual } from "viem";
-import type { ChosenProvider } from "../connection/index.ts";
+import { type ChosenProvider, isStillChosen, type Removals } from "../connection/chosen.ts";
 
 /** The providers that are online and not blocked, and the work they'd be asked to do. */
 export type Supply = Omit<PlannedJob, "wishes"> & { readonly providers: readonly KnownProvider[] };
@@ -21,6 +21,8 @@ export type Candidate = {
   readonly price: bigint | undefined;
   /** What has to change before it takes the job. Absent if nothing does. */
   readonly needs?: readonly TermsChange[];
+  /** Set if it asks more than the trust policy allows. */
+  readonly isOverLimit?: true;
 };
 
 /** Who may get a job. */
@@ -29,6 +31,8 @@ export type ProviderSelection = {
   readonly agreed: readonly ChosenProvider[];
   /** Founding providers that the user is asked to trust, because too few are agreed. They get nothing until then. */
   readonly proposed: readonly ChosenProvider[];
+  /** Those that were chosen for this job, but have been removed or blocked since. */
+  readonly dropped: readonly ChosenProvider[];
 };
 
 type Listed = { readonly provider: Address };
@@ -82,27 +86,43 @@ export function listCandidates({ providers, ...work }: Supply, options: PlannedJ
 }
 
 /**
- * The providers chosen for this job, or else the trusted ones. The founding providers fill a list that is too short.
+ * The providers chosen for this job, or else the trusted ones. The founding providers fill a list that is too short,
+ * except those that the user has removed.
  */
 export function selectProviders(
   { providers }: Pick<Supply, "providers">,
   input: {
     readonly policy: TrustPolicy;
+    readonly removals: Removals;
     readonly founders: readonly (Listed & { readonly name: string })[] | undefined;
     readonly chosen: readonly ChosenProvider[] | undefined;
     readonly seats: number;
   },
 ): ProviderSelection {
-  const { policy, founders = [], chosen, seats } = input;
+  const { policy, removals, founders = [], chosen, seats } = input;
   const strangers = (policy.accept === "anyone" ? providers : [])
     .filter(({ profile }) => !hasProvider(policy.allow, profile))
     .map(({ profile }) => ({ provider: profile.provider, organization: profile.body.name }));
-  const agreed = (chosen ?? [...policy.allow, ...strangers]).filter((entry) => !hasProvider(policy.deny, entry));
+  const kept = chosen?.filter((entry) => isStillChosen(entry, policy, removals));
+  const agreed = (kept ?? [...policy.allow, ...strangers]).filter((entry) => !hasProvider(policy.deny, entry));
+  const dropped = (chosen ?? []).filter((entry) => !hasProvider(agreed, entry));
   const isShort = chosen === undefined && policy.accept === "allow-list" && agreed.length < seats;
   const proposed = (isShort ? founders : [])
     .filter((founder) => !hasProvider([...agreed, ...policy.deny], founder))
+    .filter(({ provider }) => !(provider.toLowerCase() in removals))
     .map(({ provider, name }) => ({ provider, organization: name }));
-  return { agreed, proposed };
+  return { agreed, proposed, dropped };
+}
+
+/** The most that the trust policy lets one provider ask in a token, in base units. */
+export function getPriceLimit(policy: TrustPolicy, token: Address): bigint | undefined {
+  return (policy.tokens?.[token.toLowerCase()] ?? policy).highestPrice;
+}
+
+/** Marks the candidates whose offers would be refused for their price. */
+export function markOverLimit(candidates: readonly Candidate[], limit: bigint | undefined): readonly Candidate[] {
+  if (limit === undefined) return candidates;
+  return candidates.map((each) => ((each.price ?? 0n) > limit ? { ...each, isOverLimit: true } : each));
 }
 
 /** Tells a founding provider from one that only uses such a name: anyone can sign any name. */

@@ -31,7 +31,7 @@ export function TrustButtons({ provider, name }: { readonly provider: Address; r
   const { allow, deny, forget, isLoaded } = useTrust();
   const state = useTrustState(provider);
   const { error, run } = useTask();
-  const button = (action: typeof forget, title: string, label: string): ReactNode => (
+  const button = (action: (provider: Address) => Promise<void>, title: string, label: string): ReactNode => (
     <Button isSmall isDisabled={!isLoaded} aria-label={label} onPress={() => void run(() => action(provider))}>
       {title}
     </Button>

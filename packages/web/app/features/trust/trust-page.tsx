@@ -1,6 +1,6 @@
 import { decodeText, withoutSpaces } from "@quorate/core/internal";
 import { parseTrustPolicy, planReplication, type TrustPolicy } from "@quorate/sdk/internal/steps";
-import { type ReactNode, useEffect, useMemo, useState } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 import { isAddress } from "viem";
 import { AddressName, trustToJson, useNames, useSession, useTrust } from "../../connection/index.ts";
 import { shortHex } from "../../lib/format.ts";
@@ -13,6 +13,7 @@ import {
   Button,
   Card,
   Checkbox,
+  Dialog,
   Disclosure,
   ErrorNote,
   FileDrop,
@@ -24,6 +25,7 @@ import {
 } from "../../ui/index.ts";
 import { describePlan, describePolicy, emptyEntry, parseDraft, type TrustDraft, toDraft } from "./draft.ts";
 import styles from "./trust.module.css";
+import { useLeaveGuard } from "./use-leave-guard.ts";
 
 /** The editor of the visitor's trust policy. */
 export default function TrustPage(): ReactNode {
@@ -51,13 +53,12 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
   const isChanged = JSON.stringify(draft) !== JSON.stringify(before);
   const seatsNobody = judged.policy?.accept === "allow-list" && judged.policy.allow.length === 0;
   const plan = judged.policy === undefined || seatsNobody ? undefined : planReplication(history, judged.policy);
-  useEffect(() => {
-    if (!isChanged) return;
-    const warn = (event: BeforeUnloadEvent): void => event.preventDefault();
-    addEventListener("beforeunload", warn);
-    return () => removeEventListener("beforeunload", warn);
-  }, [isChanged]);
+  const guard = useLeaveGuard(isChanged);
   const store = (next: unknown): void => void run(() => save(next));
+  const saveAndLeave = async (): Promise<void> => {
+    await save(judged.policy);
+    guard.leave();
+  };
 
   const describeSaving = () => {
     if (judged.policy === undefined) return "Fix the problem above first.";
@@ -125,6 +126,16 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
         </div>
         {error ? <ErrorNote error={error} /> : undefined}
       </div>
+      <Dialog title="Save your changes?" isOpen={guard.isAsking} onClose={guard.stay}>
+        <p>{judged.error ?? "Until you save them, your jobs go by your previous settings."}</p>
+        {error ? <ErrorNote error={error} /> : undefined}
+        <div className="row">
+          <Button kind="primary" isDisabled={judged.policy === undefined} onPress={() => void run(saveAndLeave)}>
+            Save and leave
+          </Button>
+          <Button onPress={guard.leave}>Leave without saving</Button>
+        </div>
+      </Dialog>
     </>
   );
 }

@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from "react";
-import { useBalances, useSession } from "../../../connection/index.ts";
-import { formatAmount } from "../../../lib/format.ts";
+import { type ChosenProvider, useBalances, useSession } from "../../../connection/index.ts";
+import { formatAmount, shortHex } from "../../../lib/format.ts";
 import { filterSelected } from "../../../parts/supply.ts";
 import { TokenChoice } from "../../../parts/token-choice.tsx";
 import { Button, Disclosure, Note, Wait } from "../../../ui/index.ts";
@@ -15,7 +15,7 @@ import { Item } from "./item.tsx";
 import { NextStep } from "./next-step.tsx";
 import type { Order } from "./order.ts";
 import { Amounts, describeAmounts, PriceDetails } from "./price.tsx";
-import { Providers } from "./providers.tsx";
+import { listNames, Providers } from "./providers.tsx";
 import { SecondRoundChoice } from "./second-round-choice.tsx";
 
 /** The item, its preview and two amounts, above a button that stays in view. */
@@ -56,6 +56,7 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
         {terms === undefined || quote === undefined ? undefined : (
           <>
             <Amounts quote={quote} unit={terms.context} />
+            <Dropped providers={terms.selection.dropped} />
             <Warnings quote={quote} context={terms.context} />
             <Disclosure
               title={`Details: ${quote.options.quorum} of ${quote.options.seats} providers must agree`}
@@ -110,10 +111,22 @@ function useDetails(quote: Quote | undefined): {
 }
 
 function NoPrice({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {
+  const isUnpriced = order.stored.draft.terms.priceCeiling === undefined && terms?.fields.priceCeiling === "";
+  if (isUnpriced && terms.isUnreachable)
+    return <p className="soft">The providers can't be reached right now. The price appears once they can.</p>;
+  if (isUnpriced)
+    return <p className="soft">No provider online has a price for this job. Wait, or set your own under Advanced.</p>;
   if (terms !== undefined) return <p className="soft">Correct the marked fields under Advanced to see the price.</p>;
   if (order.parts === undefined)
     return <p className="soft">The price appears once your program and data are complete.</p>;
   return <Wait>Asking providers for their prices</Wait>;
+}
+
+function Dropped({ providers }: { readonly providers: readonly ChosenProvider[] }): ReactNode {
+  if (providers.length === 0) return undefined;
+
+  const names = listNames(providers.map(({ provider, organization = shortHex(provider) }) => ({ name: organization })));
+  return <p className="soft small">No longer on your trust list, and left out: {names}.</p>;
 }
 
 function Warnings({ quote, context }: { readonly quote: Quote; readonly context: TermsContext }): ReactNode {

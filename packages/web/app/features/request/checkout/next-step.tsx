@@ -5,8 +5,10 @@ import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
 import { requestPersistence } from "../../../data/persistence.ts";
 import { count, formatAmount, type Unit } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
+import { filterSelected } from "../../../parts/supply.ts";
+import { routes } from "../../../routes.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
-import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
+import { Button, ButtonLink, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
 import { goToStep } from "../form-steps.ts";
 import { describePublishing, LinkWarnings } from "../link/payment-notes.tsx";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
@@ -48,6 +50,23 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
       <Button kind="primary" onPress={() => goToStep("providers")}>
         Choose {count(missing, "more provider")}
       </Button>
+    );
+  }
+
+  const selected = filterSelected(terms.candidates, terms.selection);
+  const affordable = selected.filter(({ isOverLimit }) => !isOverLimit).length;
+  const { priceLimit = 0n } = terms.context;
+  if (affordable < Math.min(selected.length, quote.options.seats) && !isReviewing) {
+    return (
+      <>
+        <ButtonLink kind="primary" href={routes.trust}>
+          Change your price limit
+        </ButtonLink>
+        <p className="soft small">
+          Your trust settings allow {formatAmount(priceLimit, terms.context)} per provider. That's enough for{" "}
+          {affordable} of your providers, and the job needs {quote.options.seats}.
+        </p>
+      </>
     );
   }
   if (obstacle !== undefined) return <Button isDisabled>{obstacle.label}</Button>;
@@ -129,7 +148,9 @@ function Pay({
       );
     }
 
-    await (batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote));
+    await (batch === undefined
+      ? startJob(parts, quote, terms.selection.agreed, isReviewing)
+      : startBatch(account, parts, batch, quote));
   };
 
   const getAssurance = () => {

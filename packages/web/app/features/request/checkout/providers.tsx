@@ -1,5 +1,5 @@
 import { type ReactNode, useState } from "react";
-import { useTrust } from "../../../connection/index.ts";
+import { markChosen, useTrust } from "../../../connection/index.ts";
 import { count, formatAmount } from "../../../lib/format.ts";
 import { locale } from "../../../lib/locale.ts";
 import { useTask } from "../../../lib/use-task.ts";
@@ -35,16 +35,22 @@ export function Providers({
     const entries = [{ provider, organization: name }];
     const others = agreed.filter((entry) => !hasProvider(entries, entry));
     if (isBatch) void run(() => (isOn ? trust.allow(provider, name) : trust.forget(provider)));
-    else change({ companies: isOn ? [...others, ...entries] : others });
+    else change({ companies: markChosen(isOn ? [...others, ...entries] : others) });
   };
   const remember = async (isOn: boolean): Promise<void> => {
     if (isOn) return await trust.allowAll(agreed);
-    for (const { provider } of agreed) await trust.forget(provider);
+
+    // They stay chosen for this job.
+    const at = Date.now();
+    change({ companies: markChosen(agreed, at) });
+    for (const { provider } of agreed) await trust.forget(provider, at);
   };
-  const explain = ({ needs }: Candidate): string | undefined =>
-    needs?.length
+  const explain = ({ needs, isOverLimit }: Candidate): string | undefined => {
+    if (isOverLimit) return "It asks more than your trust settings allow.";
+    return needs?.length
       ? `It needs other settings. ${needs.map((need) => describeNeed(need, context)).join(", ")}.`
       : needs && "It won't take the job with these settings.";
+  };
   const describeRole = (role: Quote["panel"][number]["role"], { provider }: Candidate): string | undefined => {
     if (role !== "spare") return role === "shadow" ? "Doesn't vote" : undefined;
     // The panel lists a spare with its standby fee.

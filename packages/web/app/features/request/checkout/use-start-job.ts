@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { RunAttempt } from "@quorate/sdk/internal/jobs";
-import { chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
+import { type ChosenProvider, chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
 import { saveLinkJob } from "../../../data/links.ts";
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { routes } from "../../../routes.ts";
@@ -13,14 +13,14 @@ import type { Quote } from "../terms/quote.ts";
 import type { Order } from "./order.ts";
 import { showPurchase } from "./use-submission.ts";
 
-type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
+type StartJob = (parts: Parts, quote: Quote, agreed: readonly ChosenProvider[], isReviewing: boolean) => Promise<void>;
 
 /** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
 export function useStartJob({ stored, ready, linked, live, tried }: Order): StartJob {
   const { draft } = stored;
   const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
-  return async (parts, quote, isReviewing) => {
+  return async (parts, quote, agreed, isReviewing) => {
     const { options, secondPanel, maxTotal } = quote;
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
@@ -44,7 +44,7 @@ export function useStartJob({ stored, ready, linked, live, tried }: Order): Star
         id: crypto.randomUUID(),
       });
       const { jobId } = attempts[0] as RunAttempt;
-      if (draft.companies !== undefined) await chooseFor(jobId, draft.companies);
+      if (draft.companies !== undefined) await chooseFor(jobId, agreed);
       await saveJobForm(jobId, { draft: { ...draft, link }, files: stored.files });
       if (link !== undefined) await saveLinkJob(link.hash, jobId);
       await stored.flush();

@@ -5,8 +5,9 @@ import { useIsLocked } from "../../../data/use-lock.ts";
 import { count, formatAmount, shortHex } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { useChainTime } from "../../../market/index.ts";
-import { hasProvider } from "../../../parts/supply.ts";
-import { Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
+import { getPriceLimit, hasProvider } from "../../../parts/supply.ts";
+import { routes } from "../../../routes.ts";
+import { ButtonLink, Countdown, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { ProviderRow } from "../checkout/provider-row.tsx";
 import { Cancel } from "./cancel.tsx";
 import { Diagnoses } from "./offers/diagnoses.tsx";
@@ -57,7 +58,8 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     const next = isOn ? [...others, { provider, organization }] : others;
     return choose(next.map((entry) => ({ provider: entry.provider, organization: entry.organization })));
   };
-  const describe = ({ received: { facts }, judgement, role, reasons }: OfferRow): string | undefined => {
+  const describe = ({ received: { facts, offer }, judgement, role, reasons }: OfferRow): string | undefined => {
+    if (hasProvider(policy.deny, offer)) return "Blocked by you";
     if (judgement.onAllowList && role === undefined) {
       return reasons.map(sentence).join(" ");
     }
@@ -85,6 +87,22 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     </ul>
   );
 
+  const renderShortage = (): ReactNode => {
+    const limit = getPriceLimit(policy, request.token);
+    const trusted = state.rows.filter(({ judgement }) => judgement.onAllowList);
+    const isOverLimit = limit !== undefined && trusted.some(({ received }) => received.offer.price > limit);
+    if (!isOverLimit || trusted.length < request.seats) return <Diagnoses record={record} received={state.judged} />;
+
+    return (
+      <Note tone="warn">
+        <p>Your trust settings allow {formatAmount(limit, unit)} per provider, and too few offers are that low.</p>
+        <ButtonLink isSmall href={routes.trust}>
+          Change your price limit
+        </ButtonLink>
+      </Note>
+    );
+  };
+
   const renderOffers = (): ReactNode => {
     if (state.rows.length > 0) return offers;
 
@@ -108,7 +126,7 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     >
       {isPayingElsewhere ? <Wait>Another tab is paying for this job</Wait> : undefined}
       {failure === undefined ? undefined : <ErrorNote error={failure} />}
-      {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
+      {state.selection.complete || isExpired ? undefined : renderShortage()}
       {isPaying ? (
         <>
           {page.canceling.isBusy ? undefined : (

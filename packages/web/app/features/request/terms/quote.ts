@@ -22,7 +22,7 @@ export type Quote = CostEstimate & {
  */
 export function getQuote(selected: readonly Candidate[], terms: RunTerms & { readonly jobs: number }): Quote {
   const able = sortByLikelyPanel(
-    selected.filter(({ needs }) => needs === undefined),
+    selected.filter(({ needs, isOverLimit }) => needs === undefined && !isOverLimit),
     terms.options,
   );
   const estimate = estimateCost(listPrices(able), terms);

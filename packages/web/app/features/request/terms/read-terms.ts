@@ -30,6 +30,8 @@ export type TermsContext = Unit & {
   readonly quoted?: readonly bigint[];
   /** The work, and the selected providers, whose prices and gas costs set the fees. */
   readonly selected?: Supply;
+  /** The trust policy's maximum price per provider. */
+  readonly priceLimit?: bigint | undefined;
   /** The program's time limit. */
   readonly wallTimeMs: number;
   /** The windows that fit a single job. */

@@ -11,10 +11,12 @@ import { wholeNumber } from "../../../lib/format.ts";
 import {
   type Candidate,
   filterSelected,
+  getPriceLimit,
   getSupply,
   listCandidates,
   listPrices,
   listSelected,
+  markOverLimit,
   type ProviderSelection,
   selectProviders,
 } from "../../../parts/supply.ts";
@@ -27,6 +29,8 @@ export type Terms = ReadTerms & {
   readonly context: TermsContext;
   readonly selection: ProviderSelection;
   readonly candidates: readonly Candidate[];
+  /** Whether no relay answered the last time that they were asked for providers. */
+  readonly isUnreachable: boolean;
 };
 
 const REFRESH_MS = 15_000;
@@ -40,10 +44,14 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
   const configured = network.tokens.find(({ address }) => address.toLowerCase() === typed.token?.toLowerCase());
   const token = (configured ?? network.tokens[0])?.address as Address;
   const { symbol, decimals } = useToken(token);
-  const { policy, isLoaded } = useTrust();
+  const { policy, removals, isLoaded } = useTrust();
   const requester = useRequester();
   const windows = useWindowLimits();
-  const { data: known, isFetched } = useQuery({
+  const {
+    data: known,
+    isFetched,
+    isError,
+  } = useQuery({
     queryKey: ["providers", networkKey],
     queryFn: ({ signal }) => listProviders(relays, { signal, node: publicClient }),
     refetchInterval: REFRESH_MS,
@@ -69,7 +77,7 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     const plan = hasOwnRule && !planned.belowTarget ? planned : JOB_DEFAULTS;
     const seats = wholeNumber(typed.seats ?? "") || Math.max(plan.seats, JOB_DEFAULTS.seats);
     const supply = getSupply(known ?? [], policy, parts);
-    const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen, seats });
+    const selection = selectProviders(supply, { policy, removals, founders: network.foundingProviders, chosen, seats });
     const all = listCandidates(supply, { token, seats: Math.min(seats, JOB_LIMITS.seats.max) });
     const likely = sortByLikelyPanel(filterSelected(all, selection), { seats: Math.min(seats, JOB_LIMITS.seats.max) });
     const [asking, trustedAsking] = [listPrices(all), listPrices(likely)];
@@ -77,10 +85,29 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     const selected = { ...supply, providers: listSelected(supply, selection) };
     const factors = { ...selected, chainId: network.chainId, wallTimeMs, limits: windows };
     const fitted = isBatch ? undefined : fitWindows(factors);
-    const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, selected, wallTimeMs, fitted };
+    const priceLimit = getPriceLimit(policy, token);
+    const context = {
+      token,
+      symbol,
+      decimals,
+      windows,
+      plan,
+      priceLimit,
+      asking,
+      trustedAsking,
+      selected,
+      wallTimeMs,
+      fitted,
+    };
     const terms = readTerms(typed, context);
-    const candidates = terms.options ? listCandidates(supply, terms.options) : all;
-    return { ...terms, context: { ...context, quoted: listPrices(candidates) }, selection, candidates };
+    const candidates = markOverLimit(terms.options ? listCandidates(supply, terms.options) : all, priceLimit);
+    return {
+      ...terms,
+      context: { ...context, quoted: listPrices(candidates) },
+      selection,
+      candidates,
+      isUnreachable: isError,
+    };
   }, [
     windows,
     isFetched,
@@ -89,6 +116,8 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     parts,
     requester,
     policy,
+    removals,
+    isError,
     typed,
     known,
     network,
