@@ -111,11 +111,11 @@ const ADVICE: NetworkDraft = {
   fromBlock: "Enter a whole number.",
   confirmations: "Enter a whole number from 1 to 1000.",
   firstVisitBlocks: "Enter a whole number from 1 to 10 million.",
-  index: "Enter a web address that starts with https://.",
-  rpc: "Enter 1 to 8 web addresses that start with https://, one per line.",
+  index: "Enter a full web address.",
+  rpc: "Enter 1 to 8 full web addresses, one per line.",
   rpcBatch: "Enter a whole number above 0.",
-  relays: "Enter web addresses that start with https://, one per line.",
-  domains: "Enter web addresses that start with https://, one per line.",
+  relays: "Enter full web addresses, one per line.",
+  domains: "Enter full web addresses, one per line.",
   tokens: "Enter a token's address, symbol and decimals on each line.",
 };
 

@@ -101,7 +101,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
       />
       <AllowList draft={draft} onChange={change} />
       <DenyList draft={draft} onChange={change} />
-      <Disclosure title="Advanced">
+      <Disclosure title="Advanced" isOpenAtFirst={before.limits.some(({ highestPrice }) => highestPrice !== "")}>
         <div className="stack-wide">
           <Numbers draft={draft} onChange={change} />
           {plan === undefined ? undefined : <p className="soft">{describePlan(plan)}</p>}
