@@ -247,6 +247,8 @@ export type ErrorCode =
   | "LIFETIME_TOO_LONG"
   | "LINK_FULL"
   | "LINK_INVALID"
+  | "LINK_JOB_PAID"
+  | "LINK_KEYS_MISSING"
   | "LINK_NAME_USED"
   | "LINK_NOT_FOUND"
   | "LINK_PENDING"

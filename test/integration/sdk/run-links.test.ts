@@ -1,10 +1,12 @@
 // Announcing and running a link through the SDK's public calls, on a market with a relay and providers.
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
-import { type Connection, checkLink, connect, type LinkPlan, type RunEvent } from "@quorate/sdk";
+import { type Connection, checkLink, connect, type LinkPlan, type LinkRequest, type RunEvent } from "@quorate/sdk";
 import { announceLink, runLink } from "@quorate/sdk/links";
 import { startLimitedNode, testHash } from "@quorate/testkit";
+import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import { findOpenings } from "../../../packages/sdk/src/chain/actions/job-logs.ts";
 import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 
@@ -68,6 +70,81 @@ describe("a link through the SDK", () => {
 
     const elsewhere = await (await open(t)).runLink(request);
     assert.deepEqual([elsewhere.jobId, elsewhere.text, elsewhere.job], [jobId, text, undefined]);
+  });
+
+  /** Pays for a link's job, and stops. */
+  async function payAndStop(quorate: Connection, request: LinkRequest): Promise<Hex> {
+    const stop = new AbortController();
+    const onEvent = (event: RunEvent): void => void (event.type === "opened" && stop.abort(event.jobId));
+    await assert.rejects(quorate.runLink(request, { signal: stop.signal, onEvent }));
+    return stop.signal.reason;
+  }
+  const countOpened = async ({ client, address }: Connection) =>
+    (await Array.fromAsync(findOpenings({ client: client.client, fromBlock: 0 }, address))).length;
+
+  it("continues another machine's job with the same data, keeps its data hidden, and asks before a recount", async (t) => {
+    const first = await open(t);
+    const { url } = await first.announceLink({ program: "totals", name: "Hours" });
+    const request = withTable(url, "group,amount\nA,1\n");
+    const jobId = await payAndStop(first, request);
+    const opened = await countOpened(first);
+
+    const second = await open(t);
+    const plans: LinkPlan[] = [];
+    const recount = second.runLink(withTable(url, "group,amount\nA,2\n"), {
+      confirmPlan: (plan) => void plans.push(plan) as never,
+    });
+    await assert.rejects(recount, { code: "RUN_DECLINED" });
+    assert.deepEqual([plans[0]?.isRecount, plans[0]?.warnings[0]?.includes(jobId)], [true, true]);
+
+    const { job } = await (await open(t)).runLink(request);
+    assert.deepEqual([job?.jobId, job?.verified, await countOpened(first)], [jobId, true, opened]);
+    assert.deepEqual(await read(url), [{ jobId, caveats: ["dataHidden"] }]);
+  });
+
+  it("stops for a paid job whose keys it can't derive", async (t) => {
+    const remote = { ...privateKeyToAccount(market.privateKey), source: "custom" };
+    const options = { network: market.network, wallet: remote, passphrase: "secret", onWarning() {} };
+    const first = await connect({ ...options, home: await temporaryFolder(t) });
+    const request = withTable((await first.announceLink({ ...COUNT, name: "Guild" })).url, BALLOTS);
+    const jobId = await payAndStop(first, request);
+
+    const stopped = (await open(t)).runLink(request, { confirmPlan: () => true });
+    await assert.rejects(stopped, { code: "LINK_KEYS_MISSING", details: { jobId } });
+    assert.equal((await first.runLink(request)).jobId, jobId);
+  });
+
+  it("pays once if another machine pays after its search", async (t) => {
+    const [first, second] = [await open(t), await open(t)];
+    const request = withTable((await first.announceLink({ ...COUNT, name: "League" })).url, BALLOTS);
+    const opened = await countOpened(first);
+
+    let paidJobId: Hex | undefined;
+    const { jobId } = await second.runLink(request, {
+      async confirm() {
+        paidJobId = await payAndStop(first, request);
+        return true;
+      },
+    });
+    assert.deepEqual([jobId, await countOpened(first)], [paidJobId, opened + 1]);
+  });
+
+  it("doesn't take a search that an endpoint refuses for an unpaid link", async (t) => {
+    const node = await startLimitedNode({}, async (method, params) => {
+      if (method === "eth_getLogs") throw Object.assign(new Error("pruned history unavailable"), { code: 4444 });
+      return await market.chain.public.request({ method, params } as never);
+    });
+    t.after(() => node.close());
+
+    const { url } = await (await open(t)).announceLink({ ...COUNT, name: "Forum" });
+    const quorate = await connect({
+      network: { ...market.network, rpc: [node.url], agreement: 1 },
+      wallet: privateKeyToAccount(market.privateKey),
+      home: await temporaryFolder(t),
+      onWarning() {},
+    });
+    await assert.rejects(quorate.runLink(withTable(url, BALLOTS)), { code: "SEARCH_INCOMPLETE" });
+    assert.equal(await countJobs(quorate), 0);
   });
 
   it("adds a recount only if the caller agrees to it", async (t) => {

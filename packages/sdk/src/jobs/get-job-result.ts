@@ -17,6 +17,7 @@ import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage } from "./local-run.ts";
 import { explain } from "./steps/context.ts";
 import type { JobResult } from "./steps/results/deliveries.ts";
+import { PACKAGE_LIFETIME_MS } from "./steps/results/fetch-package.ts";
 import { MAX_SAVED_RESULT_BYTES } from "./steps/results/saved-result.ts";
 import type { JobRecord } from "./steps/storage/record.ts";
 import type { JobView } from "./steps/tracking/job-view.ts";
@@ -40,9 +41,6 @@ export type CheckedResult = JobResult & Pick<RunOutput, "verified" | "recomputed
 const UNDELIVERED = ["RESULT_NOT_DELIVERED", "RESULT_MISMATCH", "RELAYS_UNREACHABLE", "CLOCK_WRONG"];
 
 const DELIVERY_LIFETIME_S = 7 * 86_400;
-
-/** How long relays keep a package by default. Providers have dropped its result long before. */
-const PACKAGE_LIFETIME_MS = 30 * 86_400_000;
 
 /**
  * Gets the result of a settled job. A local result that matches the settled hash is returned at once. If no provider

@@ -21,7 +21,7 @@ export {
 } from "./pricing/prices.ts";
 export { readJobCosts } from "./pricing/read-job-costs.ts";
 export { suggestNoResultFee, suggestSettlementFee } from "./pricing/settlement-fee.ts";
-export { startRun } from "./run-job.ts";
+export { startRun, startTaggedRun } from "./run-job.ts";
 export { getPeriod, listPeriods, type PeriodLength } from "./series/periods.ts";
 export {
   type Bounds,

@@ -10,6 +10,7 @@ import type { CheckedResult } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally } from "./local-run.ts";
 import { getMaxEscrow } from "./steps/request/build-request.ts";
 import type { JobOptions } from "./steps/request/job-options.ts";
+import type { JobTag } from "./steps/request/request-job.ts";
 import type { JobRecord } from "./steps/storage/record.ts";
 import { requireRecord } from "./steps/tracking/recover-job.ts";
 import { RUN_PREFIX } from "./storage/run-index.ts";
@@ -28,6 +29,7 @@ export type Job = {
   /** Only needed while it has no request. */
   readonly prepared?: PreparedPackage;
   readonly notes?: JobRecord["notes"];
+  readonly tag?: JobTag | undefined;
   readonly reservation?: Reservation | undefined;
 };
 
@@ -37,8 +39,11 @@ export function createJobSession(client: JobClient, job: Job, call: RunOptions):
   const work: Work<CheckedResult> = {
     async prepare() {
       const first = getCurrent(state, 0);
-      const prepared = first ? await prepareAgain(client, first.jobId, local, call) : (job.prepared as PreparedPackage);
-      return { prepared, label, local, notes: first ? undefined : job.notes };
+      if (first === undefined)
+        return { prepared: job.prepared as PreparedPackage, label, local, notes: job.notes, tag: job.tag };
+
+      const tag = inheritTag(await requireRecord(getRequesterContext(client), first.jobId));
+      return { prepared: await prepareAgain(client, first.jobId, local, call), label, local, tag };
     },
     reservation: job.reservation,
     getLocal: async () => local,
@@ -101,6 +106,11 @@ export function adoptJob({ jobId, createdAt, request }: JobRecord): RunState {
     candidates: [],
     parts: [[attempt]],
   };
+}
+
+/** A second panel is found by the first one's tag. */
+function inheritTag({ jobId, request, tagged }: JobRecord): JobTag | undefined {
+  return tagged && { ...tagged, tag: request.nonce >> 128n, known: [...tagged.known, jobId] };
 }
 
 /** Prepares the first job's package for a second panel, with a local result if the first panel was checked by one. */

@@ -49,9 +49,18 @@ export async function runJob(
 /** The first half of {@link runJob}: it publishes the request, and pays nothing. {@link resumeRun} does the rest. */
 export async function startRun(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<Run> {
   checkJobArguments("startRun", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+  return startTaggedRun(client, parameters, undefined, options);
+}
 
+/** {@link startRun} for a front end that takes a link's steps one by one. */
+export function startTaggedRun(
+  client: JobClient,
+  parameters: RunParameters,
+  tag: JobDraft["tag"],
+  options: RunOptions = {},
+): Promise<Run> {
   const warn = (message: string): void => client.logger?.warn("run.read-differently", { message });
-  return startDraft(client, { ...toDraft(client, parameters), warn }, { ...options, opensNow: false });
+  return startDraft(client, { ...toDraft(client, parameters), tag, warn }, { ...options, opensNow: false });
 }
 
 /** {@link startRun} for a connection or a series. A run that is resumed at once passes the checks of `runJob`. */

@@ -203,7 +203,16 @@ async function withNewRun<T>(
   if (id === undefined) await indexCall(client.runStore, state);
 
   const local = { package: prepared.package, result: plan.result };
-  const job = { state, options: terms.options, label, local, prepared, reservation, notes: draft.getNotes?.() };
+  const job = {
+    state,
+    options: terms.options,
+    label,
+    local,
+    prepared,
+    reservation,
+    notes: draft.getNotes?.(),
+    tag: draft.tag,
+  };
   return await use(createJobSession(client, job, call), plan.result);
 }
 

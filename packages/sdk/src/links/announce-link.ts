@@ -10,6 +10,7 @@ import {
 import type { TableMapping } from "@quorate/tables/internal";
 import type { Address } from "viem";
 import * as z from "zod";
+import { getBlockHead } from "../chain/reading/head.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { checkSchema } from "../common/check-schema.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
@@ -100,8 +101,9 @@ export async function announceLink(
 
   const settings = withTieOrder(program, resolveSettingAliases(program, parameters.settings ?? {}));
   const mapping = parameters.mapping && parseTableMapping(parameters.mapping);
+  const { number: block } = await getBlockHead(client.client);
   const opened = await announce(client, { program, settings, mapping, keepLines, skipLines, requester, name }, options);
-  await noteName(client.runStore, opened);
+  await noteName(client.runStore, opened, block);
   if (hasPrivateFilters(mapping)) await notePrivateFilters(openLinkNotes(client.runStore, opened.link));
 
   const [app, keptUntil, isNameShared] = await Promise.all([

@@ -30,6 +30,7 @@ export {
   replanLinkJob,
 } from "./link-steps.ts";
 export { organizerWording } from "./organizer-wording.ts";
+export { comparePaidJobs, describePaidJobs, getJobTag, type PaidJobs, searchLinkJobs } from "./paid-jobs.ts";
 export { hasContactDetails, type PlannedJob, type ResultPlan } from "./plan-result.ts";
 export { type LinkedRewards, planRewardClaim, type RewardClaimPlan } from "./plan-reward-claim.ts";
 export { publishResult } from "./publish-result.ts";

@@ -19,6 +19,7 @@ type NamedLink = Pick<OpenedLink, "announcement"> & { readonly link: Pick<Link, 
 const JOB_KEY = /^[0-9a-f]{64}$/;
 const PRIVATE_FILTERS_KEY = "private-filters";
 
+const nameNoteSchema = z.object({ version: z.literal(1), block: z.int() });
 const jobNoteSchema = z.object({ version: z.literal(1), jobId: hexSchema(32), showsData: z.boolean() });
 
 export function getLinkKey({ hash }: Pick<Link, "hash">): string {
@@ -79,8 +80,14 @@ export async function requireNoPrivateFilters(notes: LinkNotes): Promise<void> {
 }
 
 /** The chain only knows a name once it has a result or a locked list. */
-export function noteName(store: RunStore, named: NamedLink): Promise<void> {
-  return store.put(getNamePrefix(named) + named.link.hash.slice(2), JSON.stringify({ version: 1 }));
+export function noteName(store: RunStore, named: NamedLink, block: number): Promise<void> {
+  return store.put(getNamePrefix(named) + named.link.hash.slice(2), JSON.stringify({ version: 1, block }));
+}
+
+/** The block before which a link has no job, if this store announced it. */
+export async function readAnnouncedBlock(store: RunStore, named: NamedLink): Promise<number | undefined> {
+  const text = await store.get(getNamePrefix(named) + named.link.hash.slice(2));
+  return text === undefined ? undefined : nameNoteSchema.safeParse(readJson(text)).data?.block;
 }
 
 /** Whether this store has announced another link with the same account and name. */

@@ -4,6 +4,8 @@
 export type OrganizerWording = {
   readonly recount: string;
   readonly ballotRecount: string;
+  otherJob(jobId: string): string;
+  readonly mayBePaid: string;
   readonly tooLarge: string;
   caveat(clause: string): string;
   readonly otherProviders: string;
@@ -18,6 +20,10 @@ export const organizerWording: OrganizerWording = {
   recount: "This link already has a result. The new one will appear beside it, and both stay public.",
   ballotRecount:
     "This link already has a count. The recount will appear beside it, and the difference between the two can reveal how someone voted.",
+  otherJob: (jobId) =>
+    `You've already paid for job ${jobId}, which isn't on the link yet. Its data is different, or no longer on the servers. To publish that job instead of paying again, run the link with its data.`,
+  mayBePaid:
+    "Your RPC endpoints can't show whether your account has already paid for this link. Only go on if you're sure that it hasn't.",
   tooLarge: "The data is too large for a link, so readers won't see it, and can't fully verify the result.",
   caveat: (clause) => `Readers will be warned that ${clause}.`,
   otherProviders:

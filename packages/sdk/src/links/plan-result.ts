@@ -10,7 +10,7 @@ import {
 } from "@quorate/core/internal";
 import { type FixedDraw, type Program, settingsOf } from "@quorate/programs/internal";
 import { toBase64 } from "@quorate/wire/internal";
-import type { Address } from "viem";
+import { type Address, sha256 } from "viem";
 import { getBeacons } from "../chain/draws/beacons.ts";
 import { getDrawDigest } from "../chain/draws/registry.ts";
 import { MAX_RESULTS } from "../chain/result-registry.ts";
@@ -161,8 +161,17 @@ function isSame(
   const shown = certificate.package;
   if (shown === undefined || "parts" in shown) return output !== undefined && equalBytes(output, certificate.result);
 
-  const [own, other] = [listData(pkg), listData(decodePackage(shown.bytes))];
-  return own.length === other.length && own.every((bytes, at) => equalBytes(bytes, other[at] as Uint8Array));
+  return hasSameData(pkg, decodePackage(shown.bytes));
+}
+
+/** A link fixes all but the data. The files' names and order depend on the front end. */
+export function hasSameData(pkg: Package, other: Package): boolean {
+  const hashData = (each: Package): string =>
+    listData(each)
+      .map((bytes) => sha256(bytes))
+      .sort()
+      .join();
+  return hashData(pkg) === hashData(other);
 }
 
 /** Packs the contents as a link's certificate does, where text in other alphabets stays base64. */

@@ -2,20 +2,24 @@
 //
 // Nobody pays twice: a call holds its link's lock, and notes its job under the hash of the data before it pays. A later
 // call with that data continues the noted job, whatever its terms are, and whichever command finished it.
+// Without a note, `paid-jobs.ts` finds what other machines have paid for.
 import { FatalError, isQuorateError, type Package, readProgramResult, waitForLock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { toPackage } from "../common/encode-files.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
+import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
+import { toRun } from "../jobs/engine/saved-state.ts";
 import { finishJob } from "../jobs/finish-job.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import type { JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
 import { isUnpaid, resumeRun } from "../jobs/run-job.ts";
+import type { TaggedJobs } from "../jobs/steps/payment/tagged-jobs.ts";
 import { NO_EVIDENCE_WARNING } from "../jobs/steps/results/certify-job.ts";
 import { findRun } from "../jobs/storage/run-record.ts";
-import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
-import { withJob } from "../jobs/with-job.ts";
+import type { RunOptions, RunOutput } from "../jobs/types.ts";
+import { withJob, withRunOfJob } from "../jobs/with-job.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
 import { parseLink } from "../verify/parse/link.ts";
 import type { LinkSource } from "../verify/parse/link-blocks.ts";
@@ -33,6 +37,7 @@ import {
 } from "./link-notes.ts";
 import { findResult, planLinkJob, publishLinkJob, replanLinkJob } from "./link-steps.ts";
 import { organizerWording } from "./organizer-wording.ts";
+import { comparePaidJobs, describePaidJobs, getJobTag, type PaidJobs, searchLinkJobs } from "./paid-jobs.ts";
 import { isDataPublic, type PlannedJob, type ResultPlan, requireLockedList } from "./plan-result.ts";
 import { keepLink } from "./publish-result.ts";
 import type { LinkChoice, LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";
@@ -54,6 +59,8 @@ type LinkRun = {
   readonly options: RunLinkOptions;
   readonly warn: LinkJob["warn"];
   plan: ResultPlan;
+  /** What the account has paid for besides. Set before a new job is prepared. */
+  paid?: { readonly search: TaggedJobs; readonly others: readonly Hex[] };
   /** How many results the link had when this call's plan was confirmed. */
   knownResults?: number;
 };
@@ -84,7 +91,12 @@ export async function runLinkJob(client: JobClient, job: LinkJob, options: RunLi
   unlock ??= await waitForLock(tryLock, POLL_MS, options.signal);
 
   try {
-    return await runLocked(client, source, job, options);
+    return await runLocked(client, source, job, options).catch(async (error: unknown) => {
+      if (!isQuorateError(error, "LINK_JOB_PAID")) throw error;
+
+      await cancelJob(client, error.details?.jobId as Hex, { signal: options.signal });
+      return await runLocked(client, source, job, options, { isOvertaken: true });
+    });
   } finally {
     await unlock();
   }
@@ -95,6 +107,7 @@ async function runLocked(
   source: LinkSource,
   { load, shows, warn, notes = openLinkNotes(client.runStore, source) }: LinkJob,
   options: RunLinkOptions,
+  { isOvertaken = false } = {},
 ): Promise<RunLinkOutput> {
   const { signal } = options;
   const opened = await openLink(client, source, { signal });
@@ -102,7 +115,8 @@ async function runLocked(
   const pkg = toPackage(draft.package);
 
   const note = await readJobNote(notes, getJobNoteKey(pkg));
-  const paidJobId = note && (await findPaidJob({ client, options }, note.jobId));
+  // A run whose second panel was overtaken by another machine's job gives way to that.
+  const paidJobId = note && !isOvertaken ? await findPaidJob({ client, options }, note.jobId) : undefined;
   // A call that was declined agreed to show nothing.
   const isNoteBinding = paidJobId !== undefined || note?.showsData === false;
   const showsData = parseShows(opened, pkg, shows) ?? (isNoteBinding ? note?.showsData : undefined);
@@ -117,17 +131,39 @@ async function runLocked(
   if (published !== undefined) return await keepPublished(run, opened, published);
   if (paidJobId !== undefined) return await followJob(run, (call) => continueJob(client, paidJobId, call));
 
+  const search = await searchLinkJobs(client, opened, signal);
+  const { same, others } = await comparePaidJobs(client, opened, search, { pkg, derivesKeys: true, signal });
+  if (same !== undefined) return await adoptJob(run, opened, same, draft.localRun !== false);
+
+  run.paid = { search, others };
+  const tag = getJobTag(opened, search, { showsData: run.plan.showsData, derivesKeys: true });
   try {
     // Where a link hides its data, only the local result tells whether it has this count already.
-    return await startJob(run, opened.results.length > 0 ? { ...draft, localRun: draft.localRun || true } : draft);
+    const localRun = opened.results.length > 0 ? draft.localRun || true : draft.localRun;
+    return await startJob(run, { ...draft, tag, localRun });
   } catch (error) {
     if (!(error instanceof AlreadyPublished)) throw error;
     return await keepPublished(run, error.opened, error.result);
   }
 }
 
+/** Continues a job that was found on chain. It shows no data that its own call hid, unless this one says so. */
+async function adoptJob(
+  run: LinkRun,
+  opened: OpenedLink,
+  { jobId, hidesData }: NonNullable<PaidJobs["same"]>,
+  verify: boolean,
+): Promise<RunLinkOutput> {
+  const published = findResult(opened, jobId);
+  if (published !== undefined) return await keepPublished(run, opened, published);
+
+  run.plan = await planLinkJob(opened, { ...run.job, showsData: run.job.showsData ?? !hidesData });
+  return await followJob(run, (call) => continueJob(run.client, jobId, { verify, ...call }));
+}
+
 async function continueJob(client: JobClient, jobId: Hex, call: RunOptions): Promise<RunOutput> {
-  call.onEvent?.({ type: "resumed", jobId, run: (await findRun(client.runStore, jobId)) as Run });
+  const run = await withRunOfJob(client, jobId, async (state) => toRun(state));
+  call.onEvent?.({ type: "resumed", jobId, run });
   return await resumeRun(client, jobId, { verify: false, ...call });
 }
 
@@ -211,12 +247,18 @@ async function confirmPlan(run: LinkRun, output: Uint8Array | undefined): Promis
   run.plan = plan;
 
   const isDrawn = isDraw(opened.announcement.program);
-  const isRecount = opened.results.length > 0;
+  const { search, others: found } = run.paid as NonNullable<LinkRun["paid"]>;
+  const others = [...new Set([...found, ...(await listNotedJobs(run, opened))])];
+  const isRecount = opened.results.length > 0 || others.length > 0;
+  const mayBePaid = !search.isComplete;
   const next = isDrawn && opened.lockedAt === undefined ? "lock" : "pay";
-  const warnings = [...(await describePaidJobs(run, opened)), ...plan.warnings];
+  const warnings = [...describePaidJobs(search, { others }), ...plan.warnings];
 
-  if (!(await ask(run, { next, warnings, isRecount, preview: isDrawn ? undefined : output }))) {
-    const advice = isRecount ? " The link has another result. To add this one beside it, agree in confirmPlan." : "";
+  if (!(await ask(run, { next, warnings, isRecount, mayBePaid, preview: isDrawn ? undefined : output }))) {
+    if (mayBePaid) throw searchIncomplete();
+    const advice = isRecount
+      ? " The link has another result or paid job. To pay for a recount, agree in confirmPlan."
+      : "";
     throw new FatalError("RUN_DECLINED", `This call locked and paid nothing.${advice}`);
   }
   run.knownResults = opened.results.length;
@@ -226,21 +268,24 @@ async function ask({ options, plan, warn }: LinkRun, question: Omit<LinkPlan, "s
   for (const warning of question.warnings) warn(warning);
 
   const answer = await options.confirmPlan?.({ ...question, showsData: plan.showsData });
-  return question.isRecount ? answer === true : answer !== false;
+  return question.isRecount || question.mayBePaid ? answer === true : answer !== false;
+}
+
+function searchIncomplete(): FatalError {
+  return new FatalError(
+    "SEARCH_INCOMPLETE",
+    "Your RPC endpoints can't show whether your account has already paid for this link, so this call locked and paid " +
+      "nothing. Use one that keeps 30 days of events and searches long ranges of blocks. Or, if you're sure, agree " +
+      "when you're asked: in confirmPlan, or in a terminal without --yes.",
+  );
 }
 
 /** A paid job with the same data would have been continued, so these have other data. */
-async function describePaidJobs(run: LinkRun, opened: OpenedLink): Promise<readonly string[]> {
+async function listNotedJobs(run: LinkRun, opened: OpenedLink): Promise<readonly Hex[]> {
   const notes = await listJobNotes(run.notes);
   const paid = await Promise.all(notes.map(({ jobId }) => findPaidJob(run, jobId)));
 
-  return paid
-    .filter((jobId) => jobId !== undefined && findResult(opened, jobId) === undefined)
-    .map(
-      (jobId) =>
-        `You've already paid for job ${jobId}, which has other data and isn't on the link yet. ` +
-        "To publish that one instead of paying again, run the link with its data.",
-    );
+  return paid.filter((jobId) => jobId !== undefined).filter((jobId) => findResult(opened, jobId) === undefined);
 }
 
 /** The latest job of a run that has its result or may still get one. Undefined if it's unpaid, or has failed for good. */
@@ -266,7 +311,7 @@ async function publish(run: LinkRun, jobId: Hex): Promise<OpenedLink> {
       showsData: plan.showsData,
       knownResults,
       confirmRecount: (warning) =>
-        ask(run, { next: "publish", warnings: [warning], isRecount: true, preview: undefined }),
+        ask(run, { next: "publish", warnings: [warning], isRecount: true, mayBePaid: false, preview: undefined }),
       onPublishing: () => onPublish?.("waiting"),
       onRecording: () => onPublish?.("recording"),
       signal,

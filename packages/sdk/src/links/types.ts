@@ -20,8 +20,10 @@ export type LinkPlan = {
   readonly warnings: readonly string[];
   /** Whether everyone with the link will see the data. */
   readonly showsData: boolean;
-  /** Whether the link has another result, beside which this one will appear. */
+  /** Whether the link has another result, or you've paid for a job with other data. */
   readonly isRecount: boolean;
+  /** Whether the RPC endpoints can't rule out that another machine has paid for this job. */
+  readonly mayBePaid: boolean;
   /** The result of the local run. A draw has none that counts. */
   readonly preview: Uint8Array | undefined;
 };
@@ -30,7 +32,7 @@ export type LinkPlan = {
 export type RunLinkOptions = Omit<RunOptions, "onResult"> & {
   /**
    * Asked before a list is locked or a job is requested. False ends the call with `RUN_DECLINED`. Default: agree,
-   * except to a recount, which can reveal how someone voted.
+   * except to a recount, which can reveal how someone voted, and if the job `mayBePaid`.
    */
   readonly confirmPlan?: ((plan: LinkPlan) => boolean | Promise<boolean>) | undefined;
   /** Called when publishing begins to wait for finality, and before its transaction. */

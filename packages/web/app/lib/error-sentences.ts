@@ -109,6 +109,14 @@ const sentences: readonly Sentence[] = [
     text: "None of this market's servers that answered has all of this link. It may have expired, been removed, or belong to another market. Anyone with its file can put it back.",
   },
   {
+    codes: /^LINK_JOB_PAID$/,
+    text: "Your account has just paid for this link's job somewhere else, so this one wasn't paid for. Open the link again to continue that job.",
+  },
+  {
+    codes: /^LINK_KEYS_MISSING$/,
+    text: "Your account has already paid for this link's job, but this browser doesn't have its keys. Finish it where you started it, or restore that backup here.",
+  },
+  {
     codes: /^LINK_NAME_USED$/,
     text: "Your account has already used this name, or one that looks like it. Choose another, for example with the date.",
   },

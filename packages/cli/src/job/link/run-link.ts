@@ -44,7 +44,9 @@ export async function runLink(context: Context, argument: string, source: LinkSo
       async confirmPlan(plan) {
         if (plan.next === "publish") await confirmRecount(context, command, flags);
         else showPlan(context, job.work.pkg, plan);
-        return true;
+
+        // Only a person can know that no other machine has paid, and they're still asked to pay.
+        return !plan.mayBePaid || flags.yes !== true;
       },
       onPublish: (step) => output.progress(PUBLISHING[step]),
       async onResult(result) {

@@ -12,7 +12,7 @@ import {
 } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { awaitEvent } from "../reading/await-event.ts";
-import { type FoundLog, findLog, findLogs, isRangeKept } from "../reading/find-log.ts";
+import { type FoundLog, findLog, findLogs, isRangeKept, type SearchOptions } from "../reading/find-log.ts";
 import { getBlockHead } from "../reading/head.ts";
 import { getJob } from "./get-job.ts";
 
@@ -177,13 +177,17 @@ export async function findJobLogInBlock<Name extends "JobOpened" | "JobSettled">
 export async function* findOpenings(
   context: LogSource,
   requester: Address,
-  signal?: AbortSignal,
+  options: SearchOptions = {},
 ): AsyncGenerator<JobLog<"JobOpened">> {
-  const topics = [getSelector("JobOpened"), null, pad(requester, { size: 32 })];
-  for await (const log of findLogs(context.client, topics, context.fromBlock, { signal })) {
+  for await (const log of findLogs(context.client, getOpeningTopics(requester), context.fromBlock, options)) {
     const opening = decodeJobLog(context.client, log, "JobOpened");
     if (opening !== undefined) yield opening;
   }
+}
+
+/** The filter for an account's `JobOpened` events. */
+export function getOpeningTopics(requester: Address): (Hex | null)[] {
+  return [getSelector("JobOpened"), null, pad(requester, { size: 32 })];
 }
 
 function getSelector(name: "JobOpened" | "JobSettled"): Hex {

@@ -24,7 +24,7 @@ export type SearchOptions = {
    */
   readonly isOldestFirst?: boolean;
   /** Ends the search after this many requests. */
-  readonly maxRequests?: number;
+  readonly maxRequests?: number | undefined;
   /** Called after each range but the last, with the fraction searched (0 to 1). */
   readonly onProgress?: ((share: number) => void) | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -4,7 +4,7 @@ import { getMaxJobCost } from "../pricing/budget.ts";
 import type { ClientRuntime } from "../runtime.ts";
 import { type PaymentStatus, readPaymentStatus } from "../steps/payment/unpaid.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
-import type { RequestedJob } from "../steps/request/request-job.ts";
+import { type RequestedJob, requestJob } from "../steps/request/request-job.ts";
 import { updateRecord } from "../steps/storage/update-record.ts";
 import { indexJob } from "../storage/run-index.ts";
 import type { Session } from "./session.ts";
@@ -21,7 +21,7 @@ export async function publishPart(
   const { signal } = session.call;
 
   const reservation = panel === "first" ? session.work.reservation : undefined;
-  const { prepared, label, local, notes } = await session.work.prepare(part);
+  const { prepared, label, local, notes, tag } = await session.work.prepare(part);
   const job = {
     prepared,
     wishes: options,
@@ -29,7 +29,10 @@ export async function publishPart(
     public: state.public,
     ...(label !== undefined && { label }),
   };
-  const publish = (): Promise<RequestedJob> => client.requester.requestJob(job, signal && { signal });
+  const publish = (): Promise<RequestedJob> =>
+    tag === undefined
+      ? client.requester.requestJob(job, signal && { signal })
+      : requestJob(session.context, job, { signal, secret: client.secret, tag });
   const requested = await (state.via === "relays" ? publish() : opener.payments.runExclusive(publish, signal));
   const { jobId, request, record, missingRelays = [] } = requested;
 

@@ -5,6 +5,7 @@ import type { JobClient } from "../client.ts";
 import type { CheckedResult } from "../get-job-result.ts";
 import { type ClientRuntime, getRuntime } from "../runtime.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
+import type { JobTag } from "../steps/request/request-job.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
 import type { RunEvent, RunOptions } from "../types.ts";
 import type { LocalState } from "../verify-job.ts";
@@ -19,7 +20,9 @@ export type Work<Result> = {
   /** The package of a new request for a part, and its local result if there is one. */
   prepare(
     part: number,
-  ): Promise<{ prepared: PreparedPackage; local?: LocalState } & Pick<JobRecord, "label" | "notes">>;
+  ): Promise<
+    { prepared: PreparedPackage; local?: LocalState; tag?: JobTag | undefined } & Pick<JobRecord, "label" | "notes">
+  >;
   /** What this call has of a requested job's package and local result. */
   getLocal(part: number, record: JobRecord): Promise<LocalState>;
   /**

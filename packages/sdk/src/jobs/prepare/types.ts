@@ -9,6 +9,7 @@ import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
 import type { PlannedJob, TermsComparison } from "../steps/request/compare-terms.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
+import type { JobTag } from "../steps/request/request-job.ts";
 import type { RunParameters } from "../types.ts";
 import type { SpellOption } from "../wrong-results/types.ts";
 
@@ -27,6 +28,8 @@ export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
 /** A job before preparation. With `draw`, its package is a dry run that still needs a seed. */
 export type JobDraft = Draft<RunParameters> & {
   readonly draw?: DrawDraft | undefined;
+  /** Set for a link's job. */
+  readonly tag?: JobTag | undefined;
   /** Told which paid run the call continues, or that there's none. */
   readonly onLookup?: ((paid: Match<RunState> | undefined) => Promise<void>) | undefined;
   /** Asked after the preparation, for the first job's record. */

@@ -1,3 +1,3 @@
 // Imported on demand, so that no page loads the workflows before it needs them.
 export { getDrawSettings, lockDraw, PLACEHOLDERS } from "@quorate/sdk/internal";
-export { cancelJob, getJobResult, resumeRun, runBatch, startRun } from "@quorate/sdk/internal/jobs";
+export { cancelJob, getJobResult, resumeRun, runBatch, startTaggedRun } from "@quorate/sdk/internal/jobs";

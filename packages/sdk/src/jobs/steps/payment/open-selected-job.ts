@@ -201,6 +201,14 @@ export function createSender(
     about: { jobId },
     load: () => requireRecord(context, jobId),
     save: async (progress) => {
+      for (const id of jobIds) {
+        const record = await requireRecord(context, id);
+        if (record.tagged === undefined) continue;
+
+        const { requireNoRival } = await import("./require-no-rival.ts");
+        await requireNoRival(context, record, progress, options.signal);
+      }
+
       await updateRecords(context, jobIds, (record) => {
         // A transaction is journaled before its broadcast, so this is the last chance to stop it.
         assertNotCanceled(record);

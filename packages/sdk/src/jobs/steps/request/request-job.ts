@@ -19,6 +19,7 @@ import { resolveVia } from "../payment/resolve-via.ts";
 import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { assertNotCanceled, updateRecord } from "../storage/update-record.ts";
+import { getWalletSecrets } from "../storage/wallet-secrets.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { JobOptions } from "./job-options.ts";
@@ -46,6 +47,15 @@ export type RequestJobParameters = {
   readonly public?: boolean;
 };
 
+/** The upper half of a request's nonce, and what its record keeps. With `derivesKeys`, the wallet gives its keys if it can. */
+export type JobTag = NonNullable<JobRecord["tagged"]> & { readonly tag: bigint };
+
+type RequestOptions = {
+  readonly signal?: AbortSignal | undefined;
+  readonly secret?: Uint8Array | undefined;
+  readonly tag?: JobTag | undefined;
+};
+
 /** A published job that is waiting for offers. */
 export type RequestedJob = {
   readonly jobId: Hex;
@@ -68,7 +78,7 @@ export type RequestedJob = {
 export async function requestJob(
   context: RequesterContext,
   parameters: RequestJobParameters,
-  options: { readonly signal?: AbortSignal; readonly secret?: Uint8Array | undefined } = {},
+  options: RequestOptions = {},
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
   const requester = (context.contract ?? requireAccount(client)).address;
@@ -79,8 +89,9 @@ export async function requestJob(
 
   const [head, windowLimits] = await Promise.all([getBlockHead(client), getWindowLimits(context)]);
 
-  const secret = parameters.public === true ? publicSecret : options.secret;
-  const { prepared, encryption, nonce } = await resolveKeys(context, parameters, requester, secret);
+  const secret = parameters.public === true ? publicSecret : await getSecret(context, options);
+  const noncePrefix = context.contract?.noncePrefix ?? options.tag?.tag;
+  const { prepared, encryption, nonce } = await resolveKeys(context, parameters, { requester, secret, noncePrefix });
   const request = buildRequest({
     wishes: parameters.wishes,
     requester,
@@ -108,6 +119,7 @@ export async function requestJob(
     encryptionPrivateKey: encryption.privateKey,
     ...(parameters.label === undefined ? {} : { label: parameters.label }),
     ...(parameters.wishes.welcomeNewcomers === true && { welcomeNewcomers: true }),
+    ...(options.tag && { tagged: toTagged(options.tag) }),
     createdAt: clock.now(),
     createdAtBlock: head.number,
     transactions: [],
@@ -171,6 +183,14 @@ async function sendRequest(
   return { jobId, request, escrowBound: getMaxEscrow(request), record: next, missingRelays };
 }
 
+async function getSecret(context: RequesterContext, { secret, tag }: RequestOptions): Promise<Uint8Array | undefined> {
+  return secret ?? (tag?.derivesKeys ? (await getWalletSecrets(context))[0] : undefined);
+}
+
+function toTagged({ tag: _inNonce, ...tagged }: JobTag): JobRecord["tagged"] {
+  return tagged;
+}
+
 /** The package keys that this process has used in a request. */
 const requestedKeys = new WeakSet<Uint8Array>();
 
@@ -178,18 +198,22 @@ const requestedKeys = new WeakSet<Uint8Array>();
 async function resolveKeys(
   context: RequesterContext,
   { prepared, nonce }: RequestJobParameters,
-  requester: Address,
-  secret: Uint8Array | undefined,
+  {
+    requester,
+    secret,
+    noncePrefix,
+  }: Pick<RequestOptions, "secret"> & { requester: Address; noncePrefix?: bigint | undefined },
 ): Promise<{ readonly prepared: PreparedPackage; readonly encryption: EncryptionKeyPair; readonly nonce: bigint }> {
   const { domain } = context;
+  let unique = randomNonce();
+  if (noncePrefix !== undefined) unique = (noncePrefix << 128n) | lowerHalf(unique);
+
   if (secret === undefined) {
     const own = requestedKeys.has(prepared.packageKey) ? await context.makePackage(prepared.package) : prepared;
     requestedKeys.add(own.packageKey);
-    return { prepared: own, encryption: generateEncryptionKeyPair(), nonce: nonce ?? randomNonce() };
+    return { prepared: own, encryption: generateEncryptionKeyPair(), nonce: nonce ?? unique };
   }
 
-  let unique = randomNonce();
-  if (context.contract !== undefined) unique = (context.contract.noncePrefix << 128n) | lowerHalf(unique);
   if (nonce !== undefined) {
     await requireUnusedNonce(context, requester, nonce);
     // The caller may already have derived the key and encrypted the package, for example in a worker.

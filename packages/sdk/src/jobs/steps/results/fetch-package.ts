@@ -14,6 +14,9 @@ import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
 
+/** How long relays keep a package by default. Providers have dropped its result long before. */
+export const PACKAGE_LIFETIME_MS: number = 30 * 86_400_000;
+
 /** A package fetched from relays. */
 export type FetchedPackage = {
   /** Its encoded form. */

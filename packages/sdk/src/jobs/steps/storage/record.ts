@@ -52,6 +52,10 @@ export type JobRecord = {
   readonly notes?: string | undefined;
   /** Whether newcomers may take part in this job, and so read it. */
   readonly welcomeNewcomers?: boolean | undefined;
+  /** Set if its nonce has a link's tag. It's only paid for while the account has no other such jobs than `known`. */
+  readonly tagged?:
+    | { readonly known: readonly Hex[]; readonly searchedAtBlock: number; readonly derivesKeys: boolean }
+    | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;
   /** The latest block when the record was created. All of the job's events come after it. */
@@ -101,6 +105,7 @@ const recordSchema = z.strictObject({
   label: z.string().max(MAX_LABEL).optional(),
   notes: z.string().optional(),
   welcomeNewcomers: z.boolean().optional(),
+  tagged: z.strictObject({ known: z.array(hex(32)), searchedAtBlock: count, derivesKeys: z.boolean() }).optional(),
   createdAt: count,
   createdAtBlock: count,
   publishedAt: count.optional(),

@@ -83,7 +83,7 @@ export async function recoverJobs(
   signal?: AbortSignal,
 ): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];
-  for await (const opening of findOpenings(context, requester, signal)) {
+  for await (const opening of findOpenings(context, requester, { signal })) {
     signal?.throwIfAborted();
     const { jobId } = opening.args;
     if ((await context.keyStore.get(jobId)) !== undefined) continue;

@@ -25,15 +25,15 @@ export function useStartJob({ stored, ready, linked, live, tried }: Order): Star
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
     }
-    const plan = await linked?.confirm();
+    const { tag, ...plan } = (await linked?.confirm()) ?? {};
     const link = draft.link && { ...draft.link, ...plan };
 
     const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();
     try {
-      const { startRun } = await import("../workflow.ts");
+      const { startTaggedRun } = await import("../workflow.ts");
       const { loadParts } = await import("../load-parts.ts");
-      const { attempts } = await startRun(client, {
+      const parameters = {
         package: await loadParts(parts),
         options,
         secondPanel,
@@ -42,7 +42,8 @@ export function useStartJob({ stored, ready, linked, live, tried }: Order): Star
         label,
         // Each press is a new run. Nothing is paid before the form is gone, so an interrupted one costs nothing.
         id: crypto.randomUUID(),
-      });
+      };
+      const { attempts } = await startTaggedRun(client, parameters, tag);
       const { jobId } = attempts[0] as RunAttempt;
       if (draft.companies !== undefined) await chooseFor(jobId, agreed);
       await saveJobForm(jobId, { draft: { ...draft, link }, files: stored.files });

@@ -23,6 +23,7 @@ import type { ShownMapping } from "../table/sheet.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { Ready } from "../use-ready.ts";
 import { bindLink } from "./bind-link.ts";
+import { DeriveJobKeys, PaidJob } from "./paid-job.tsx";
 import type { LinkPlan } from "./use-link-plan.ts";
 
 /** Names a draw or a count, and makes its link. Nothing is uploaded before that press. */
@@ -90,17 +91,19 @@ export function CreateLink({
 
 /** The link that a form's result is for. */
 export function BoundLink({ stored, linked }: { readonly stored: StoredDraft; readonly linked: LinkPlan }): ReactNode {
-  const { opened, plan, error, retry } = linked;
+  const { opened, plan, paidJob, error, retry } = linked;
+  const { link } = stored.draft;
   const hasRulesError = isQuorateError(error, "LINK_RULES_DIFFER");
 
   return (
     <div className="stack" data-step="link">
       {error !== undefined && <ErrorNote error={error} {...(!hasRulesError && { onRetry: retry })} />}
+      {isQuorateError(error, "LINK_KEYS_MISSING") && <DeriveJobKeys />}
       {opened === undefined && error === undefined && <Wait>Opening the link</Wait>}
       {opened !== undefined && (
         <>
           {plan?.published !== undefined && <Published opened={opened} />}
-          <UnpublishedJob opened={opened} />
+          {paidJob && link ? <PaidJob stored={stored} link={link} job={paidJob} /> : <UnpublishedJob opened={opened} />}
           <Namesake opened={opened} />
           <LinkSharing opened={opened} />
           <Disclosure title="The announced rules">
