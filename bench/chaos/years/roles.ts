@@ -57,7 +57,6 @@ export async function getAnswer(asking: Running): Promise<void> {
  * @param crashes - Makes the process kill itself once it has paid.
  */
 export async function runBackend({ user }: World, backend: Owner, home: string, crashes: boolean): Promise<JobReport> {
-  // Without an `id`, a call only resumes a run for 12 hours.
   const files = { "main.js": "export default () => 'backend';" };
   const job = { id: "invoice", program: "main.js", files, maxPrice: "1" };
   const { privateKey } = backend;

@@ -4,7 +4,7 @@ import { hasPaid } from "./engine/claim.ts";
 import { getRunKey, hashForAccount } from "./engine/identity.ts";
 import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./origins/fetch-origins.ts";
 import { readOpenRuns } from "./storage/open-runs.ts";
-import { listUnclosedKeys } from "./storage/run-index.ts";
+import { listUnfinishedKeys } from "./storage/run-index.ts";
 import { parseRun } from "./storage/run-record.ts";
 import type { RunSnapshot } from "./types.ts";
 
@@ -61,7 +61,7 @@ async function findSnapshot(
     return snapshot?.key === key ? snapshot : undefined;
   }
 
-  for (const run of await readOpenRuns(client, await listUnclosedKeys(runStore), { skipsDamaged: true }))
+  for (const run of await readOpenRuns(client, await listUnfinishedKeys(runStore), { skipsDamaged: true }))
     if (run.snapshot?.key === key && (await hasPaid(client, run, signal))) return run.snapshot;
   return undefined;
 }

@@ -45,7 +45,7 @@ export type RunParameters = {
   readonly excluded?: readonly Address[] | undefined;
   /**
    * An idempotency key: calls with the same one share a run, also after it has finished. Without it, a call continues
-   * an unfinished run of the same package and terms from the last 12 hours.
+   * an unfinished run of the same package and terms.
    */
   readonly id?: string | undefined;
   /** Your name for the job. It stays in the key store. */

@@ -1,5 +1,5 @@
 // Takes a job from its call to a session of the engine: on its paid run if it has one, and otherwise on a new one.
-import { FatalError, type Package, RetryableError } from "@quorate/core";
+import { FatalError, isQuorateError, type Package, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { toPackage } from "../common/encode-files.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
@@ -55,7 +55,10 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
   let unlock = found?.unlock;
   try {
     await job.onLookup?.(found?.isPaid ? found : undefined);
-    if (found?.isPaid) return await use(await continuePaid(client, found, { ...loaded, job: known }, call));
+    if (found?.isPaid) {
+      const session = await continuePaid(client, found, { ...loaded, job: known }, call);
+      return await use(session).catch((error: unknown) => endIfExpired(session, error));
+    }
 
     if (loaded.given === undefined) throw loaded.error;
     await job.reservation?.requireActive();
@@ -133,6 +136,15 @@ async function continuePaid(
   // A result that the caller passed is from this call's package, so the run's own comes from the relays.
   const later = { ...job, localRun: job.localRun !== false };
   return await repeatSession(client, run, { draft: later, pkg: undefined }, call);
+}
+
+/** If even its own call can't get a run's result, the next such call pays for a new job. */
+async function endIfExpired({ state, context, save }: JobSession, error: unknown): Promise<never> {
+  if (isQuorateError(error, "RESULT_EXPIRED")) {
+    state.finishedAt ??= context.clock.now();
+    await save();
+  }
+  throw error;
 }
 
 /** An unhashed run stops no call once its own has found it. Its `saved:` ID then serves only that call. */

@@ -7,8 +7,8 @@ import { findRun, type JobClient } from "@quorate/sdk/internal/jobs";
 import * as z from "zod";
 import type { Context } from "../../framework/context.ts";
 
-/** After this, the same command means a new job. */
-const NOTE_TTL_MS = 12 * 3_600_000;
+/** After this, the relays have dropped the job, so its result can't be had. */
+const NOTE_TTL_MS = 30 * 86_400_000;
 
 /** State folders of format 2 have one of these in `runs/` for each unfinished `job run`, and no run store. */
 const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/^[0-9a-f]{64}$/)]), at: z.number() });

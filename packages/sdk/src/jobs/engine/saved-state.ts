@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../../common/schemas.ts";
 import type { RunStore } from "../../store/run-store.ts";
-import { markClosed } from "../storage/run-index.ts";
+import { markFinished } from "../storage/run-index.ts";
 import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";
 import { readRunV1 } from "./read-run-v1.ts";
@@ -77,7 +77,7 @@ const stateSchema = z.strictObject({
 
 export async function saveState(store: RunStore, state: RunState): Promise<void> {
   await store.put(state.key, JSON.stringify(z.encode(stateSchema, state)));
-  if (state.finishedAt !== undefined) await markClosed(store, state);
+  if (state.finishedAt !== undefined) await markFinished(store, state);
 }
 
 /** @throws FatalError `RUN_DAMAGED`, `RUN_ERASED` */

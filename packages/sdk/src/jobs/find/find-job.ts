@@ -10,8 +10,8 @@ import { withGivenPrice } from "../prepare/price.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
-import { readOpenRuns } from "../storage/open-runs.ts";
-import { listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
+import { readOpenRuns, reopenClosedRuns } from "../storage/open-runs.ts";
+import { listKeysOfCall, listUnfinishedKeys } from "../storage/run-index.ts";
 import { isUnhashed } from "./call-hash.ts";
 import { type Identities, type Match, matchRuns } from "./match-runs.ts";
 
@@ -19,7 +19,7 @@ import { type Identities, type Match, matchRuns } from "./match-runs.ts";
 export const OTHER_WORK = "another program, other data or other terms";
 
 /**
- * Yields the runs that a job's call may continue, whether they have paid or not. It only reads the stores.
+ * Yields the runs that a job's call may continue, whether they have paid or not. It changes no run.
  *
  * @throws FatalError `RUN_DAMAGED`, `RUN_ERASED`
  */
@@ -28,6 +28,7 @@ export async function* findJobRuns(client: JobClient, call: JobCall & Identities
   const withPackage = (pkg: Package): PackagedDraft => ({ ...call, package: pkg });
 
   if (call.id === undefined) {
+    await reopenClosedRuns(runStore);
     return yield* matchRuns(call, {
       findByCall: (callHash) => findOpenByCall(client, callHash),
       findByPackage: (pkg) => findOpenByPackage(client, withPackage(pkg)),
@@ -58,7 +59,7 @@ async function findOpenByCall(client: JobClient, callHash: string): Promise<RunS
 async function findOpenByPackage(client: JobClient, draft: PackagedDraft): Promise<RunState[]> {
   const identity = identifyDraft(client, draft);
   const { keyPrefixes } = identity;
-  const keys = await Promise.all(keyPrefixes.map((prefix) => listUnclosedKeys(client.runStore, prefix)));
+  const keys = await Promise.all(keyPrefixes.map((prefix) => listUnfinishedKeys(client.runStore, prefix)));
   if (isPython(draft.package)) keys.push(await listKeysOfCall(client.runStore, toAlias(keyPrefixes[0])));
 
   const runs: RunState[] = [];

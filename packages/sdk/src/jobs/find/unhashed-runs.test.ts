@@ -13,7 +13,7 @@ import type { RunState } from "../engine/state.ts";
 import { indexCall } from "../storage/run-index.ts";
 import { stopForUnhashedRuns } from "./unhashed-runs.ts";
 
-const HOUR_MS = 3_600_000;
+const DAY_MS = 86_400_000;
 const fingerprint = "f".repeat(64);
 
 /** Its runs have no entry in the index, and the first job is paid for. */
@@ -60,7 +60,7 @@ async function setUp() {
 test("paid jobs stop the calls that have begun, which name them all, and no later one", async () => {
   const { client, save, stop, phases } = await setUp();
   phases.set(OTHER_JOB.jobId, Phase.Accepted);
-  const runs = [await save({ createdAt: Date.now() - 11 * HOUR_MS }), await save({ job: OTHER_JOB })];
+  const runs = [await save({ createdAt: Date.now() - 29 * DAY_MS }), await save({ job: OTHER_JOB })];
 
   const begun = { calledAt: Date.now() - 1_000 };
   const stopBegun = () => stop("job", client, undefined, begun);
@@ -158,7 +158,7 @@ test("a run whose payment is unknown counts as paid", async () => {
 test("a job that no call without an id could continue stops nothing", async () => {
   for (const changes of [
     { finishedAt: 1 },
-    { createdAt: Date.now() - 13 * HOUR_MS },
+    { createdAt: Date.now() - 31 * DAY_MS },
     { key: `job-id-${CALL_HASH}` },
     { fingerprint: "" },
     { callHash: CALL_HASH },

@@ -13,8 +13,9 @@ import { parseState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
 import type { BatchDraft, JobDraft } from "../prepare/types.ts";
 import { readPaymentStatus } from "../steps/payment/unpaid.ts";
+import { PACKAGE_LIFETIME_MS } from "../steps/results/fetch-package.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
-import { listUnclosedKeys, listUnknownKeys, markKnown } from "../storage/run-index.ts";
+import { listUnfinishedKeys, listUnknownKeys, markKnown } from "../storage/run-index.ts";
 import { isUnhashed } from "./call-hash.ts";
 
 type Kind = "job" | "batch";
@@ -160,12 +161,15 @@ export function isBatchWithoutId(client: JobClient, { key, fingerprint }: RunSta
 
 async function readUnhashedJobs(client: JobClient): Promise<RunState[]> {
   const { runStore } = client;
-  const keys = await listUnknownKeys(runStore, await listUnclosedKeys(runStore));
+  const keys = await listUnknownKeys(runStore, await listUnfinishedKeys(runStore));
+
+  // Without the call's package, a result can only be had while the relays keep the run's own.
+  const keptSince = getRequesterContext(client).clock.now() - PACKAGE_LIFETIME_MS;
 
   const runs: RunState[] = [];
   for (const run of await readOpenRuns(client, keys, { skipsDamaged: true })) {
     // A job that was requested step by step has no fingerprint, and no call ever continues it.
-    const mayBeMissed = isUnhashed(run) && run.fingerprint !== "";
+    const mayBeMissed = isUnhashed(run) && run.fingerprint !== "" && run.createdAt > keptSince;
     if (mayBeMissed && !(await isOfOtherAccount(client, getFirstJob(run)))) runs.push(run);
   }
   return runs;

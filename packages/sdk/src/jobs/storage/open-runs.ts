@@ -1,26 +1,25 @@
 import { isQuorateError, systemClock } from "@quorate/core/internal";
+import type { RunStore } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
-import { loadState } from "../engine/saved-state.ts";
+import { loadState, parseState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
-import { markClosed } from "./run-index.ts";
+import { indexCallHashes, markFinished } from "./run-index.ts";
 
-/** After this long, the same call means a new job: a daily script mustn't get yesterday's. */
-const RESUME_WITHIN_MS = 12 * 3_600_000;
+/** A recipe without a block asks for the latest data, so after this long the same call has new data. */
+const LATEST_DATA_MS = 12 * 3_600_000;
 
-/** Far longer, so that a machine whose clock is off doesn't close a run for the others. */
-const ABANDONED_AFTER_MS = 7 * 86_400_000;
+/** Stores up to 0.6.0 have this marker for finished runs, and for any that was a week old. */
+const CLOSED_PREFIX = "closed-";
 
 /** Whether the same call without an idempotency key would continue a run at this time, in Unix milliseconds. */
-export function isResumable(
-  { finishedAt, createdAt }: Pick<RunState, "finishedAt" | "createdAt">,
-  now: number,
-): boolean {
-  return finishedAt === undefined && now - createdAt < RESUME_WITHIN_MS;
+export function isResumable({ finishedAt, createdAt, snapshot }: RunState, now: number): boolean {
+  const hasOldData = Object.keys(snapshot?.blocks ?? {}).length > 0 && now - createdAt >= LATEST_DATA_MS;
+  return finishedAt === undefined && !hasOldData;
 }
 
 /**
- * Reads the runs that a call without an idempotency key may continue, oldest first. Those that have ended are marked,
- * so that they aren't read again.
+ * Reads the runs that a call without an idempotency key may continue, oldest first. Those that have finished are
+ * marked, so that they aren't read again.
  *
  * @param options - `skipsDamaged` is for keys that needn't have anything to do with the call.
  * @throws FatalError `RUN_DAMAGED`
@@ -39,9 +38,21 @@ export async function readOpenRuns(
     const state = await loadState(runStore, key).catch(skip);
     if (state === undefined) continue;
 
-    const hasEnded = state.finishedAt !== undefined || clock.now() - state.createdAt > ABANDONED_AFTER_MS;
-    if (hasEnded) await markClosed(runStore, state);
+    if (state.finishedAt !== undefined) await markFinished(runStore, state);
     else if (isResumable(state, clock.now())) open.push(state);
   }
   return open.sort((a, b) => a.createdAt - b.createdAt);
+}
+
+/** Replaces each `closed-` marker, so that a call finds a run again that was only closed for its age. */
+export async function reopenClosedRuns(runStore: RunStore): Promise<void> {
+  for (const marker of await runStore.keys(CLOSED_PREFIX)) {
+    const key = marker.slice(CLOSED_PREFIX.length);
+    const state = parseState((await runStore.get(key)) ?? "", key);
+
+    // One that can't be read has stopped no call since it was closed, and mustn't begin to.
+    if (state === undefined || state.finishedAt !== undefined) await markFinished(runStore, state ?? { key });
+    else await indexCallHashes(runStore, state);
+    await runStore.delete(marker);
+  }
 }

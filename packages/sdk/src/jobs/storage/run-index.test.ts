@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildRequest, testHash } from "@quorate/testkit";
 import { memoryRunStore } from "../../store/run-store.ts";
-import { saveState } from "../engine/saved-state.ts";
+import { loadState, saveState } from "../engine/saved-state.ts";
+import type { RunState } from "../engine/state.ts";
 import { adoptJob } from "../job-session.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
-import { readOpenRuns } from "./open-runs.ts";
-import { indexJob, listUnclosedKeys } from "./run-index.ts";
+import { readOpenRuns, reopenClosedRuns } from "./open-runs.ts";
+import { indexJob, listKeysOfCall, listUnfinishedKeys } from "./run-index.ts";
 import { findRun, findRuns } from "./run-record.ts";
 
 /** Saves `job-0`, `job-1` and so on, without an index. */
@@ -36,11 +37,37 @@ test("the runs of a series are searched for only once", async (t) => {
   assert.equal(keys.mock.callCount(), 1);
 });
 
-test("a run is resumed for 12 hours, and read until it's finished or a week old", async () => {
-  const runStore = await storeRuns(11, 13, 8 * 24);
-  const open = await readOpenRuns({ runStore }, await listUnclosedKeys(runStore));
-  assert.deepEqual([open.map(({ key }) => key), await listUnclosedKeys(runStore)], [["job-0"], ["job-0", "job-1"]]);
+test("a run is resumed at any age until it's finished, unless its call asks for the latest block", async () => {
+  const runStore = await storeRuns(400 * 24, 13, 11);
+  const load = async (key: string) => (await loadState(runStore, key)) as RunState;
+  for (const key of ["job-1", "job-2"])
+    await saveState(runStore, { ...(await load(key)), snapshot: { key: "recipes", blocks: { 1: 7 } } });
+
+  const open = await readOpenRuns({ runStore }, await listUnfinishedKeys(runStore));
+  assert.deepEqual(
+    open.map(({ key }) => key),
+    ["job-0", "job-2"],
+  );
 
   for (const run of open) await saveState(runStore, { ...run, finishedAt: 1 });
-  assert.deepEqual(await listUnclosedKeys(runStore), ["job-1"]);
+  assert.deepEqual(await listUnfinishedKeys(runStore), ["job-1"]);
+});
+
+test("a run that was closed for its age is found by its call again", async () => {
+  const runStore = await storeRuns(8 * 24, 8 * 24);
+  const callHash = "c".repeat(32);
+  for (const [key, finishedAt] of [
+    ["job-0", undefined],
+    ["job-1", 1],
+  ] as const) {
+    await saveState(runStore, { ...((await loadState(runStore, key)) as RunState), callHash, finishedAt });
+    await runStore.put(`closed-${key}`, '{"version":1}');
+  }
+
+  await reopenClosedRuns(runStore);
+  assert.deepEqual(
+    [await listKeysOfCall(runStore, callHash), await listUnfinishedKeys(runStore)],
+    [["job-0"], ["job-0"]],
+  );
+  assert.deepEqual(await runStore.keys("closed-"), []);
 });

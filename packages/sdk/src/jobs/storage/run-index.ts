@@ -11,7 +11,7 @@ export const RUN_PREFIX = "job-";
 export const ID_PREFIX = "job-id-";
 
 const CALL_PREFIX = "call-";
-const CLOSED_PREFIX = "closed-";
+const FINISHED_PREFIX = "finished-";
 const KNOWN_PREFIX = "known-";
 
 /** The value of a record whose key says everything. */
@@ -42,8 +42,13 @@ export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string 
 
 /** Saves which call started or continued a run or batch that has no idempotency key. */
 export async function indexCall(store: RunStore, run: Indexed): Promise<void> {
-  for (const entry of toCallEntries(run)) await store.put(entry, MARKER);
+  await indexCallHashes(store, run);
   await markKnown(store, run.key);
+}
+
+/** Lets a call find a run by its hash. An unhashed run still stops the calls that may repeat it. */
+export async function indexCallHashes(store: RunStore, run: Indexed): Promise<void> {
+  for (const entry of toCallEntries(run)) await store.put(entry, MARKER);
 }
 
 /** Saves that a run needn't stop any call for lack of a call hash. */
@@ -58,21 +63,21 @@ export async function listKeysOfCall(store: RunStore, callHash: string): Promise
 }
 
 /** Saves that no call will continue a run. One with an idempotency key, and a batch, can always be asked for again. */
-export async function markClosed(store: RunStore, run: Indexed): Promise<void> {
+export async function markFinished(store: RunStore, run: Indexed): Promise<void> {
   if (!isRunWithoutId(run.key)) return;
 
-  await store.put(CLOSED_PREFIX + run.key, MARKER);
+  await store.put(FINISHED_PREFIX + run.key, MARKER);
   for (const entry of toCallEntries(run)) await store.delete(entry);
   await store.delete(KNOWN_PREFIX + run.key);
 }
 
-/** The keys of the runs without an idempotency key that aren't marked as closed. */
-export async function listUnclosedKeys(store: RunStore, prefix: string = RUN_PREFIX): Promise<string[]> {
+/** The keys of the runs without an idempotency key that aren't marked as finished. */
+export async function listUnfinishedKeys(store: RunStore, prefix: string = RUN_PREFIX): Promise<string[]> {
   const keys = (await store.keys(prefix)).filter(isRunWithoutId);
   if (keys.length === 0) return [];
 
-  const closed = new Set(await store.keys(CLOSED_PREFIX + prefix));
-  return keys.filter((key) => !closed.has(CLOSED_PREFIX + key));
+  const finished = new Set(await store.keys(FINISHED_PREFIX + prefix));
+  return keys.filter((key) => !finished.has(FINISHED_PREFIX + key));
 }
 
 /** Those of these keys that aren't marked as known. */
