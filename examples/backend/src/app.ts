@@ -1,15 +1,13 @@
 import express, { type ErrorRequestHandler, type Express } from "express";
-import { type Connection, encodeCertificate, isQuorateError, type JobRequest, type Store } from "quorate/sdk";
+import { type Connection, encodeCertificate, isQuorateError, type StartRequest, type Store } from "quorate/sdk";
 import type { Hex } from "viem";
 
+type Reading = { readonly warnings: readonly string[]; readonly tables: readonly { readonly description: string }[] };
+
 /** What this service needs from a connection. */
-export type Jobs = Pick<Connection, "certify"> & {
-  runJob(request: JobRequest): Promise<{
-    readonly jobId: Hex;
-    readonly text: string;
-    readonly warnings: readonly string[];
-    readonly tables: readonly { readonly description: string }[];
-  }>;
+export type Jobs = Pick<Connection, "certify" | "getRun"> & {
+  startJob(request: StartRequest): Promise<Reading & { readonly status: string }>;
+  resumeRun(id: string): Promise<Reading & { readonly jobId: Hex; readonly text: string }>;
 };
 
 export type Settings = {
@@ -19,18 +17,23 @@ export type Settings = {
   readonly maxPrice: string;
 };
 
+const KEY = /^[\w-]{1,64}$/;
 const BAD_TABLE = ["USAGE_FILE", "USAGE_PROGRAM", "TABLE_UNREADABLE", "PREVIEW_FAILED"];
-const NO_RESULT = ["JOB_FAILED", "JOB_INCONCLUSIVE", "JOB_REPORTED", "RESULT_WRONG"];
+
+/** It waits for the chain's finality, so no HTTP request should wait for it. */
+export async function publishCertificate(
+  quorate: Pick<Jobs, "certify">,
+  certificates: Settings["certificates"],
+  jobId: Hex,
+): Promise<void> {
+  if ((await certificates.get(jobId)) !== undefined) return;
+
+  // It shows the program and its result, but not the data.
+  const certificate = await quorate.certify(jobId, { shows: "program" });
+  await certificates.put(jobId, encodeCertificate(certificate));
+}
 
 export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): Express {
-  async function publishCertificate(jobId: Hex): Promise<void> {
-    if ((await certificates.get(jobId)) !== undefined) return;
-
-    // It shows the program and its result, but not the data.
-    const certificate = await quorate.certify(jobId, { shows: "program" });
-    await certificates.put(jobId, encodeCertificate(certificate));
-  }
-
   const app = express();
 
   app.get("/certificates/:jobId.json", async (request, response) => {
@@ -42,32 +45,47 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
 
   app.post("/reports", express.raw({ type: "text/csv", limit: "1mb" }), async (request, response) => {
     const key = request.get("Idempotency-Key") ?? "";
-    if (!/^[\w-]{1,64}$/.test(key))
+    if (!KEY.test(key))
       return response.status(400).json({ error: "Send an Idempotency-Key of up to 64 letters, digits and dashes." });
     if (!request.body?.length) return response.status(400).json({ error: "Send a table as text/csv." });
 
     // Calls with one ID share one job and one payment, even after a restart.
-    const { jobId, text, warnings, tables } = await quorate.runJob({
+    const started = await quorate.startJob({
       id: `report-${key}`,
       program: "totals",
       files: { "table.csv": request.body },
       maxPrice,
     });
 
-    // Only these tell the client which columns and rows were left out.
-    const report = { jobId, result: text, warnings, tables: tables.map(({ description }) => description) };
+    const url = `/reports/${key}`;
+    return response
+      .status(202)
+      .location(url)
+      .json({ status: started.status, url, ...describeReading(started) });
+  });
 
-    try {
-      await publishCertificate(jobId);
-      return response.json({ ...report, certificate: `/certificates/${jobId}.json` });
-    } catch (error) {
-      // The result is paid for, so don't withhold it.
-      console.error(error);
-      return response.json({ ...report, certificate: null });
-    }
+  app.get("/reports/:key", async (request, response) => {
+    const id = `report-${request.params.key}`;
+    const { status } = (await quorate.getRun(id)) ?? {};
+
+    if (status === undefined) return response.sendStatus(404);
+    if (status === "erased") return response.status(410).json({ error: "This report was erased." });
+    if (status === "failed" || status === "canceled")
+      return response.status(424).json({ error: "The job ended without a result. A new key pays for a new job." });
+    if (status !== "finished") return response.status(202).json({ status });
+
+    // A finished run's result comes from the store.
+    const { jobId, text, ...reading } = await quorate.resumeRun(id);
+    const certificate = (await certificates.get(jobId)) === undefined ? null : `/certificates/${jobId}.json`;
+    return response.json({ status, jobId, result: text, ...describeReading(reading), certificate });
   });
 
   return app.use(handleError);
+}
+
+/** Only these tell the client which columns and rows were left out. */
+function describeReading({ warnings, tables }: Reading): object {
+  return { warnings, tables: tables.map(({ description }) => description) };
 }
 
 const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
@@ -79,7 +97,5 @@ const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
   if (error.expose) return response.status(error.status).json({ error: error.message });
 
   console.error(error);
-  if (NO_RESULT.some((code) => isQuorateError(error, code)))
-    return response.status(424).json({ error: "The job ended without a result. A new key pays for a new job." });
-  return response.status(503).json({ error: "The job didn't finish. It's safe to retry with the same key." });
+  return response.status(503).json({ error: "That didn't work. It's safe to retry with the same key." });
 };

@@ -3,7 +3,7 @@ import { connect, fileRunStore } from "quorate/sdk/node";
 import { testWallet } from "quorate/sdk/testing";
 import { getAddress, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { createApp } from "./app.ts";
+import { createApp, publishCertificate } from "./app.ts";
 
 const { NETWORK = "local", PRIVATE_KEY, MAX_PRICE, DATABASE_URL, HOST = "127.0.0.1", PORT = "3000" } = process.env;
 if (NETWORK !== "local" && !(PRIVATE_KEY && MAX_PRICE)) {
@@ -22,8 +22,17 @@ const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.spli
 const files = fileRunStore({ directory: "certificates" });
 for (const jobId of store ? await files.keys("0x") : []) await store?.put(jobId, (await files.get(jobId)) as string);
 
-const app = createApp(quorate, { certificates: store ?? files, maxPrice: MAX_PRICE ?? "1" });
+const certificates = store ?? files;
+const app = createApp(quorate, { certificates, maxPrice: MAX_PRICE ?? "1" });
 app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The service is at http://localhost:${PORT}`);
+});
+
+// It pays for the jobs that any replica has started, also before a restart. If this callback fails, it's called again.
+await quorate.finishRuns({
+  async onResult(run) {
+    if (run.status === "finished") await publishCertificate(quorate, certificates, run.jobId);
+    else console.error(run.id, run.error);
+  },
 });

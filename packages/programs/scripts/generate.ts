@@ -139,3 +139,20 @@ export const files: Readonly<Record<string, { sha256: string; load: () => Promis
 ${entries.join("")}};
 `,
 );
+
+// The catalog imports the files above.
+const catalog = await import("../src/catalog.ts");
+const { getSettingName } = await import("../src/setting-aliases.ts");
+const settingNames = catalog.programs.flatMap((program) => {
+  const names = new Set(program.options.flatMap(({ name }) => [getSettingName(program, name), name]));
+  const union = [...names].map((name) => JSON.stringify(name)).join(" | ") || "never";
+  const keys = [
+    `${program.name}@${program.version}`,
+    ...(catalog.newestPrograms.includes(program) ? [program.name] : []),
+  ];
+  return keys.map((key) => `  "${key}": ${union};\n`);
+});
+writeFileSync(
+  new URL("setting-names.ts", generated),
+  `${banner}/** The names of each ready program's settings. */\nexport type SettingNames = {\n${settingNames.join("")}};\n`,
+);

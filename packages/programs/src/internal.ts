@@ -14,3 +14,4 @@ export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type S
 export { getSettingName } from "./setting-aliases.ts";
 export { findSettingWarnings } from "./setting-warnings.ts";
 export { type ProgramLine, splitLines } from "./split-lines.ts";
+export type { ProgramResult, ProgramSettings, ReadyProgramName } from "./types.ts";

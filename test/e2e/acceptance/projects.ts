@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { testPeople } from "@quorate/sdk/testing";
-import { freePorts, startPostgres } from "@quorate/testkit";
+import { freePorts, startPostgres, until } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { readSdkExample } from "../support/examples.ts";
 import { getForge } from "../support/foundry.ts";
@@ -122,7 +122,19 @@ export async function runBackend(user: User): Promise<void> {
     return response.json();
   }
 
-  const report = await post("may", table, 200);
+  const readReport = async () => (await fetch(`${server.url}/reports/may`)).json();
+
+  // Another process finishes the job.
+  await post("may", table, 202);
+  await server.kill();
+  server = await serve();
+  await until(async () => (await readReport()).certificate ?? undefined, {
+    timeoutMs: 180_000,
+    everyMs: 500,
+    what: "the report",
+  });
+
+  const report = await readReport();
   assert.match(report.result, /13\.75/);
   assert.match(report.tables.join(), /Status/);
   assert.match((await post("april", `${table}Cem,1,refunded\n`, 422)).error, /"Status" isn't used.*table\.mapping/s);
@@ -135,7 +147,8 @@ export async function runBackend(user: User): Promise<void> {
   server = await serve({ DATABASE_URL: `${postgres.url}?schema=public&pgbouncer=true` });
   await run("rm -r certificates");
   assert.equal((await fetch(server.url + report.certificate)).status, 200);
-  assert.deepEqual(await post("may", table, 200), report);
+  assert.equal((await post("may", table, 202)).status, "finished");
+  assert.deepEqual(await readReport(), report);
   await post("may", `${table}Cem,1,paid\n`, 409);
   await post("june", "group,amount\nAda,many\n", 422);
   await server.stop();

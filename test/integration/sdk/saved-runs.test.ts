@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core/internal";
+import type { EndedRun } from "@quorate/sdk";
 import { drawSeed } from "@quorate/sdk/draws";
 import { memorySendingStore } from "@quorate/sdk/internal";
 import {
@@ -15,6 +16,7 @@ import {
   runBatch,
   runJob,
   startRun,
+  waitForSettlement,
 } from "@quorate/sdk/internal/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
 import { pickOptions } from "../../../packages/sdk/src/common/pick-options.ts";
@@ -173,12 +175,59 @@ describe("a repeated call", () => {
   });
 });
 
+describe("a started job", () => {
+  async function finishAll(quorate: Connection): Promise<EndedRun[]> {
+    const ended: EndedRun[] = [];
+    await quorate.finishRuns({ wait: false, onResult: (run) => ended.push(run), onError: assert.ifError });
+    return ended;
+  }
+
+  it("is paid for once and reported by another connection, also after its request has expired", async (t) => {
+    const { quorate, open, countPaid } = await setUp(t);
+    const request = { ...table, program: "totals" as const, id: "gifts", offerWindow: 200 };
+    const started = await quorate.startJob(request);
+    assert.deepEqual([started.status, started.tables.length, await countPaid()], ["unpaid", 1, 0]);
+    await assert.rejects(quorate.startJob({ ...invoice, id: "gifts" }), { code: "RUN_ID_REUSED" });
+
+    const other = await open();
+    const failing = t.mock.fn(() => assert.fail("The handler fails."));
+    await other.finishRuns({ wait: false, onResult: failing, onError() {} });
+
+    const [ended, ...more] = await finishAll(other);
+    assert.ok(ended?.status === "finished");
+    assert.notEqual(ended.jobId, started.jobId);
+    assert.partialDeepStrictEqual(ended, { id: "gifts", result: { total: "60" }, warnings: started.warnings });
+    assert.deepEqual([failing.mock.callCount(), more, await finishAll(other), await countPaid()], [1, [], [], 1]);
+
+    assert.partialDeepStrictEqual(await quorate.startJob(request), { status: "finished", jobId: ended.jobId });
+    assert.partialDeepStrictEqual(await quorate.listRuns(), [{ id: "gifts", status: "finished", cost: ended.cost }]);
+    assert.deepEqual((await quorate.certify("gifts")).result, ended.bytes);
+  });
+
+  it("is finished beside an interrupted runJob, while a declined or canceled one is never paid for", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await assert.rejects(quorate.runJob({ ...script, id: "declined" }, DECLINE), { code: "RUN_DECLINED" });
+    await payAndStop(quorate, { ...script, id: "paid" });
+    await quorate.startJob({ ...script, id: "canceled" });
+    await quorate.cancelRun("canceled");
+    await quorate.startJob(invoice);
+
+    const { jobId } = (await quorate.getRun("paid")) ?? {};
+    await waitForSettlement(quorate.client, jobId ?? assert.fail());
+    assert.equal((await quorate.getRun("paid"))?.status, "settled");
+
+    const ended = (await finishAll(quorate)).map(({ id, status }) => `${id} ${status}`).sort();
+    assert.deepEqual([ended, await countPaid()], [["canceled canceled", "invoice finished", "paid finished"], 2]);
+    await quorate.cancelRun("declined");
+  });
+});
+
 describe("a run's id", () => {
   it("reads and resumes the run, with its warnings and tables, which are stored encrypted", async (t) => {
     const { quorate, values, countPaid } = await setUp(t);
     const expected = await quorate.estimateJob(table);
     await payAndStop(quorate, { ...table, id: "gifts" });
-    assert.equal((await quorate.getRun("gifts"))?.status, "running");
+    assert.match((await quorate.getRun("gifts"))?.status ?? "", /^(running|settled)$/);
 
     const output = await quorate.resumeRun("gifts");
     assert.match(output.text, /"total": "60"/);

@@ -1,8 +1,9 @@
 import { isQuorateError } from "@quorate/core";
-import type { Address, Hex } from "viem";
+import type { Address } from "viem";
 import type { Network } from "../chain/clients/network.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
+import { resolveJobId } from "../jobs/manage-run.ts";
 import { openJobClient } from "../jobs/open-job-client.ts";
 import { type CertifyOptions, NO_EVIDENCE_WARNING } from "../jobs/steps/results/certify-job.ts";
 import type { CheckLifecycle, Checks } from "../queries/checks/types.ts";
@@ -37,14 +38,20 @@ export type Connection = JobCalls &
     readonly token: Token | undefined;
     /** Formats base units for display, such as `12.5 USDC`. */
     formatAmount(amount: bigint): string;
-    /** Makes a certificate of a job's result, which anyone can check. If no `evidence` can be had, `onWarning` is told. */
-    certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
+    /**
+     * Makes a certificate of a result, which anyone can check. It takes a run's `id` or a job's. If no `evidence` can be
+     * had, `onWarning` is told.
+     */
+    certify(id: string, options?: CertifyOptions): Promise<Certificate>;
   };
 
 /** The calls that read the chain, and take a signal in their second argument. */
 const ABORTABLE = [
   "estimateJob",
   "runJob",
+  "startJob",
+  "listRuns",
+  "finishRuns",
   "resumeRun",
   "runBatch",
   "runSeries",
@@ -72,6 +79,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
   if (options.store !== undefined) {
     Object.assign(connection, {
       runJob: abortOnLostLock(connection.runJob),
+      startJob: abortOnLostLock(connection.startJob),
       resumeRun: abortOnLostLock(connection.resumeRun),
       runBatch: abortOnLostLock(connection.runBatch),
       startCheck: abortOnLostLock(connection.startCheck),
@@ -124,8 +132,8 @@ export function bindConnection(context: ConnectionContext): FrontEndCalls & Fron
     ...createRunCalls(context, getClient),
     ...createLinkCalls(context, getClient),
     ...createCheckCalls(context, queries),
-    async certify(jobId, options) {
-      const certificate = await getClient().requester.certify(jobId, options);
+    async certify(id, options) {
+      const certificate = await getClient().requester.certify(await resolveJobId(getClient(), id), options);
       if (certificate.evidence === undefined) context.warn(NO_EVIDENCE_WARNING);
       return certificate;
     },

@@ -7,7 +7,7 @@ import type { LinkNotes } from "../links/link-notes.ts";
 import type { RunLinkOptions, RunLinkOutput } from "../links/types.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import type { BatchResult } from "./batch.ts";
-import type { BatchRequest, JobRequest, SeriesRequest, WithTables } from "./job-request.ts";
+import type { BatchRequest, JobRequest, SeriesRequest, WithResult, WithTables } from "./job-request.ts";
 import type { LinkRequest } from "./link-request.ts";
 import type { Notes } from "./run-notes.ts";
 
@@ -45,9 +45,9 @@ export type FrontEndLinkCalls = {
 
 /** A connection's workflows, as front ends see them. */
 export type FrontEndCalls = {
-  runJob(request: Job, options?: RunOptions): Promise<RunOutput & Notes>;
+  runJob(request: Job, options?: RunOptions): Promise<RunOutput & WithResult & Notes>;
   /** Publishes the request, for a later command to open. */
-  startJob(request: Job, options?: RunOptions): Promise<Run>;
+  publishJob(request: Job, options?: RunOptions): Promise<Run>;
   runBatch(request: WithFrontEnd<BatchRequest>, options?: BatchOptions): Promise<BatchResult & Notes>;
   runSeries(
     request: Omit<SeriesRequest, "getJob"> & { getJob(period: string): Job | undefined | Promise<Job | undefined> },

@@ -1,3 +1,4 @@
+import type { ProgramResult, ProgramSettings, ReadyProgramName } from "@quorate/programs/internal";
 import type { OriginRecipe } from "../chain/origins/recipe.ts";
 import type { BatchParameters } from "../jobs/batch/types.ts";
 import type { DrawDraft } from "../jobs/prepare/types.ts";
@@ -39,6 +40,29 @@ export type JobRequest = ProgramSource &
      */
     readonly draw?: Pick<DrawDraft, "name" | "seedFrom" | "onProgress" | "confirm"> | undefined;
   };
+
+/** A job that is finished later. A draw's lock can't be, since its job needs the list again once there's a seed. */
+export type StartRequest = Omit<JobRequest, "id" | "draw"> & {
+  /** The idempotency key by which you ask for the run later. */
+  readonly id: string;
+};
+
+/** A ready program's name, or any other program. */
+export type ProgramName = ReadyProgramName | (string & {});
+
+/** A request whose settings are those of its program. */
+export type ForProgram<Request, Name extends ProgramName> = Omit<Request, "program" | "settings"> & {
+  /** The path of a script or a WebAssembly module, a key of `files`, or a ready program such as `stv` or `stv@1.1`. */
+  readonly program: Name;
+  /** A ready program's settings, as text or whole numbers. */
+  readonly settings?: NoInfer<ProgramSettings<Name>> | undefined;
+};
+
+/** A program's output as a value. */
+export type WithResult<Name extends ProgramName = string> = {
+  /** `text` as a value, if it's a JSON object. A ready program's is typed. */
+  readonly result: ProgramResult<Name>;
+};
 
 /** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
 export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &

@@ -6,6 +6,7 @@ import { withPlainJson } from "../common/with-plain-json.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
+import type { RunStatus } from "../jobs/manage-run.ts";
 import { RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { sizeJob } from "../jobs/prepare/size-job.ts";
 import type { JobDraft, SizedWork } from "../jobs/prepare/types.ts";
@@ -20,7 +21,18 @@ import type { BatchResult } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import { type Call, toJobDraft } from "./drafts.ts";
 import type { FrontEndCalls } from "./front-end.ts";
-import type { BatchRequest, JobRequest, SeriesRequest, TableReading, WithTables, WithWarnings } from "./job-request.ts";
+import type {
+  BatchRequest,
+  ForProgram,
+  JobRequest,
+  ProgramName,
+  SeriesRequest,
+  StartRequest,
+  TableReading,
+  WithResult,
+  WithTables,
+  WithWarnings,
+} from "./job-request.ts";
 import {
   batchOptionsSchema,
   batchSchema,
@@ -30,8 +42,11 @@ import {
   runOptionsSchema,
   seriesOptionsSchema,
   seriesSchema,
+  signalSchema,
+  startSchema,
 } from "./request-schema.ts";
 import { runBatchRequest, runRequest } from "./run-request.ts";
+import { startRequest } from "./start-job.ts";
 
 /** What an estimate learned from running the program here. */
 type LocalPreview = {
@@ -46,8 +61,8 @@ export type JobCalls = {
    * Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing.
    * Like `runJob`, it runs the program here to find the `limits` that you leave out.
    */
-  estimateJob(
-    request: JobRequest,
+  estimateJob<Name extends ProgramName>(
+    request: ForProgram<JobRequest, Name>,
     options?: Pick<RunOptions, "signal">,
   ): Promise<JobEstimate & WithWarnings & WithTables & LocalPreview>;
   /**
@@ -57,14 +72,30 @@ export type JobCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins`,
    *   `loadProgram` and `runJob` throw.
    */
-  runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
+  runJob<Name extends ProgramName>(
+    request: ForProgram<JobRequest, Name>,
+    options?: RunOptions,
+  ): Promise<RunOutput & WithResult<Name> & WithWarnings & WithTables>;
+  /**
+   * Previews a job, uploads it, publishes its request, and returns. It pays nothing: `finishRuns` or `resumeRun` does
+   * the rest, in any process with this store. A repeated call says where the run stands.
+   *
+   * @throws FatalError `RUN_ID_REUSED`, `RUN_ERASED`; what `runJob` throws before it has offers.
+   */
+  startJob<Name extends ProgramName>(
+    request: ForProgram<StartRequest, Name>,
+    options?: Pick<RunOptions, "signal">,
+  ): Promise<RunStatus & WithWarnings & WithTables>;
   /**
    * Runs a program once for each task. The same call continues an interrupted batch, and pays for no job twice.
    *
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_…`; what `loadProgram` and
    *   `runBatch` throw.
    */
-  runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings & WithTables>;
+  runBatch<Name extends ProgramName>(
+    request: ForProgram<BatchRequest, Name>,
+    options?: BatchOptions,
+  ): Promise<BatchResult & WithWarnings & WithTables>;
   /**
    * Runs and certifies a job for each period up to now that has data and no certificate. Call it from a timer.
    *
@@ -134,6 +165,12 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
     },
 
     async startJob(request, options = {}) {
+      checkSchema("startJob", startSchema, request);
+      checkSchema("startJob", signalSchema, options, { first: startSchema });
+      return await startRequest(await begin(options), request as StartRequest, { diagnose, ...options });
+    },
+
+    async publishJob(request, options = {}) {
       const call = await begin(options);
       const { draft } = await toJobDraft(call, request, "run");
       return startDraft(call.client, draft, { diagnose, ...options, opensNow: false });
@@ -176,7 +213,7 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       return cancelJob(getClient(), jobId, options);
     },
   };
-  return calls;
+  return calls as FrontEndCalls & JobCalls;
 }
 
 /** Gives a package the limits that `runJob` would. A program that it would refuse keeps its own, with a warning. */

@@ -9,11 +9,12 @@ import { type AnnouncedLink, announceLink, type LinkRules, rulesSchema } from ".
 import { requireNoPrivateFilters } from "../links/link-notes.ts";
 import { type LinkJob, runLinkJob } from "../links/run-link-job.ts";
 import type { RunLinkOptions, RunLinkOutput } from "../links/types.ts";
+import { readSettings } from "../programs/read-settings.ts";
 import type { LinkAnnouncement } from "../verify/parse/announcement.ts";
 import type { ConnectionContext } from "./context.ts";
 import { type Job, toJobDraft } from "./drafts.ts";
 import type { FrontEndLinkCalls, WithFrontEnd } from "./front-end.ts";
-import type { WithTables, WithWarnings } from "./job-request.ts";
+import type { ForProgram, ProgramName, WithTables, WithWarnings } from "./job-request.ts";
 import { beginCall, getRunDefaults } from "./jobs.ts";
 import { getLinkedRules, type LinkRequest, withJobFileNames } from "./link-request.ts";
 import { linkOptionsSchema, linkSchema } from "./request-schema.ts";
@@ -27,7 +28,10 @@ export type LinkCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_PROGRAM`, `USAGE_FILE`, `LINK_NAME_USED`, `DRAW_NAME_INVALID`,
    *   `DRAW_REGISTRY_MISSING`; `RELAY_PUBLISH_FAILED`
    */
-  announceLink(rules: LinkRules, options?: Pick<RunOptions, "signal">): Promise<AnnouncedLink>;
+  announceLink<Name extends ProgramName>(
+    rules: ForProgram<LinkRules, Name>,
+    options?: Pick<RunOptions, "signal">,
+  ): Promise<AnnouncedLink>;
   /**
    * Runs a link's job with the announced rules, and shows its result on the link. A draw's list is locked first. A
    * repeated call with the same data continues the job, or returns its published result, and never pays again.
@@ -47,8 +51,8 @@ export function createLinkCalls(context: ConnectionContext, getClient: () => Job
       checkSchema("announceLink", rulesSchema, rules);
       await context.market.refresh?.(options.signal);
 
-      const program = findProgram(rules.program, rules.settings);
-      const settings = program && withJobFileNames(program, rules.settings ?? {});
+      const program = findProgram(rules.program, readSettings(rules));
+      const settings = program && withJobFileNames(program, readSettings(rules));
       const link = await announceLink(getClient(), { ...rules, settings, app: context.market.network.app }, options);
       for (const warning of link.warnings) context.warn(warning);
       return link;
@@ -90,7 +94,7 @@ function applyLink(announcement: LinkAnnouncement, request: Request): Job {
   return {
     ...request,
     program,
-    settings: { ...settings, ...request.settings },
+    settings: { ...settings, ...readSettings(request) },
     table: { ...request.table, mapping, keepLines, skipLines },
     label: request.label ?? label,
     draw: draw && { ...request.frontEnd?.draw, ...draw },

@@ -1,11 +1,12 @@
 import { addressSetting, urlSetting } from "@quorate/core/internal";
 import * as z from "zod";
 import type { Shape } from "../common/check-schema.ts";
+import { settingsSchema } from "../common/schemas.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import type { SeriesOptions } from "../jobs/series/run-series.ts";
 import type { RunOptions } from "../jobs/types.ts";
 import type { RunLinkOptions } from "../links/types.ts";
-import type { BatchRequest, JobRequest, SeriesRequest } from "./job-request.ts";
+import type { BatchRequest, JobRequest, SeriesRequest, StartRequest } from "./job-request.ts";
 
 const text = z.string().min(1);
 const count = z.int().nonnegative().optional();
@@ -29,7 +30,7 @@ const SOURCE_SHAPE = {
   env: texts,
   runtime: text.optional(),
   limits: z.strictObject({ fuel: count, memoryBytes: count, outputBytes: count, wallTimeMs: count }).optional(),
-  settings: texts,
+  settings: settingsSchema.optional(),
   table: z
     .strictObject({
       encoding: text.optional(),
@@ -124,6 +125,9 @@ export const jobSchema: z.ZodType = z.strictObject({
     .optional(),
 } satisfies Shape<JobRequest>);
 
+/** Validates a `StartRequest`. */
+export const startSchema: z.ZodType = z.strictObject({ ...JOB_SHAPE, id: text } satisfies Shape<StartRequest>);
+
 /** Validates a `LinkRequest`. */
 export const linkSchema: z.ZodType = z
   .strictObject({ ...JOB_SHAPE, link: text, shows: z.enum(["program", "everything"]).optional() })
@@ -186,6 +190,17 @@ export const linkOptionsSchema: z.ZodType = z.strictObject({
   onPublish: callback,
   onResult: callback,
 } satisfies Shape<RunLinkOptions>);
+
+/** Validates the options of a call that only takes a signal. */
+export const signalSchema: z.ZodType = z.strictObject({ signal: OPTIONS_SHAPE.signal });
+
+/** Validates `FinishRunsOptions`. */
+export const finishRunsSchema: z.ZodType = z.strictObject({
+  onResult: z.function(),
+  onError: callback,
+  wait: flag,
+  signal: OPTIONS_SHAPE.signal,
+});
 
 /** Validates the arguments of `cancelJob`. */
 export const cancelSchema: z.ZodType = z.strictObject({

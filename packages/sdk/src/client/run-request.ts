@@ -5,14 +5,16 @@ import { runBatchDraft } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import { hashBatchCall, hashJobCall } from "../jobs/find/call-hash.ts";
 import { finishJob } from "../jobs/finish-job.ts";
-import type { JobDraft } from "../jobs/prepare/types.ts";
+import type { JobSession } from "../jobs/job-session.ts";
+import type { JobCall, JobDraft } from "../jobs/prepare/types.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
-import { withJob } from "../jobs/with-job.ts";
+import { type Use, withJob } from "../jobs/with-job.ts";
 import { type BatchResult, decodeResults } from "./batch.ts";
 import { type Call, type Job, toBatchDraft, toJobCall, toJobDraft } from "./drafts.ts";
 import type { WithFrontEnd } from "./front-end.ts";
-import type { BatchRequest, WithWarnings } from "./job-request.ts";
+import type { BatchRequest, WithResult, WithWarnings } from "./job-request.ts";
 import { hashInputs } from "./load-work.ts";
+import { withResult } from "./parse-result.ts";
 import { encodeNotes, hasOtherMapping, type Notes, readNotes } from "./run-notes.ts";
 
 const OTHER_MAPPING =
@@ -23,11 +25,32 @@ export async function runRequest(
   call: Call & WithWarnings,
   request: Job,
   options: RunOptions,
-): Promise<RunOutput & Notes> {
-  const { client, warn, warnings, calledAt, reservation } = call;
-  const job = toJobCall(call.context, request, "run");
+): Promise<RunOutput & WithResult & Notes> {
+  const finish = (session: JobSession) => finishJob(session, options, request.id);
+  const { value, ...notes } = await withRequest(call, request, options, finish);
+  return withPlainJson({ ...withResult(value), ...notes });
+}
+
+/** What identifies a request before it's loaded. */
+export async function hashRequest(
+  { context, client }: Call,
+  request: Job,
+): Promise<{ readonly job: JobCall; readonly inputs: string | undefined; readonly callHash: string | undefined }> {
+  const job = toJobCall(context, request, "run");
   const inputs = await hashInputs(request);
   const callHash = hashJobCall(client, inputs, { ...job, label: request.label }, request.frontEnd?.defaultTerms);
+  return { job, inputs, callHash };
+}
+
+/** Finds or prepares a request's run, and holds its lock while `use` runs with it. */
+export async function withRequest<T>(
+  call: Call & WithWarnings,
+  request: Job,
+  options: RunOptions,
+  use: Use<T>,
+): Promise<{ readonly value: T } & Notes> {
+  const { client, warn, warnings, calledAt, reservation } = call;
+  const { job, inputs, callHash } = await hashRequest(call, request);
 
   // The loader's warnings wait for the lookup, because a paid run has its own.
   let held: string[] | undefined = [];
@@ -57,11 +80,9 @@ export async function runRequest(
       warn(OTHER_MAPPING);
   };
 
-  const unloaded = { ...job, calledAt, reservation, callHash, warn, load, onLookup };
-  const output = await withJob(client, unloaded, { ...options, opensNow: true }, (session) =>
-    finishJob(session, options, job.id),
-  );
-  return withPlainJson({ ...output, warnings, tables });
+  const unloaded = { ...job, calledAt, reservation, callHash, warn, load, onLookup, isManaged: true };
+  const value = await withJob(client, unloaded, { ...options, opensNow: true }, use);
+  return { value, warnings, tables };
 }
 
 /** Unlike a paid job, a batch has to load, because its remaining jobs need a package. */

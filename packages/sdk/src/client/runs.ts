@@ -1,24 +1,40 @@
 import { checkSchema } from "../common/check-schema.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
+import { continueRun } from "../jobs/continue-run.ts";
 import { claim } from "../jobs/engine/claim.ts";
 import { getRunKey } from "../jobs/engine/identity.ts";
-import { finishJob } from "../jobs/finish-job.ts";
-import { cancelRun, eraseRun, getRun, type RunStatus, requirePayable, requireRun } from "../jobs/manage-run.ts";
+import {
+  cancelRun,
+  eraseRun,
+  getRun,
+  type ListedRun,
+  listRunStatuses,
+  type RunStatus,
+  requireRun,
+} from "../jobs/manage-run.ts";
 import { waitForCalls } from "../jobs/reservation.ts";
-import { resumeSession } from "../jobs/resume-session.ts";
 import type { CanceledRequest } from "../jobs/steps/request/cancel-request.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { WithTables, WithWarnings } from "./job-request.ts";
+import { type FinishRunsOptions, finishRuns } from "./finish-runs.ts";
+import type { WithResult, WithTables, WithWarnings } from "./job-request.ts";
 import { getRunDefaults } from "./jobs.ts";
-import { runIdSchema, runOptionsSchema } from "./request-schema.ts";
+import { withResult } from "./parse-result.ts";
+import { finishRunsSchema, runIdSchema, runOptionsSchema, signalSchema } from "./request-schema.ts";
 import { readNotes } from "./run-notes.ts";
 
-/** The calls of a connection that take the `id` of a `runJob`. A run exists from the moment of that call. */
+/** The calls of a connection that take the `id` of a `runJob` or `startJob`. A run exists from the moment of that call. */
 export type RunCalls = {
   /** Says where a run stands, without continuing it. Undefined if there's none with this `id`. */
   getRun(id: string, options?: Pick<RunOptions, "signal">): Promise<RunStatus | undefined>;
+  /** Lists the stored runs of single jobs, oldest first, except those that are erased. It pays nothing. */
+  listRuns(options?: Pick<RunOptions, "signal">): Promise<readonly ListedRun[]>;
+  /**
+   * Pays for the runs that `startJob` began, in any process, and takes them to their end. It also finishes a `runJob`
+   * with an `id` that was interrupted after its payment.
+   */
+  finishRuns(options: FinishRunsOptions): Promise<void>;
   /**
    * Continues a run without its program and data, and returns what `runJob` does, also after it has finished. It pays
    * for an unpaid request, and waits while another call has the run.
@@ -26,7 +42,7 @@ export type RunCalls = {
    * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`, `REQUEST_EXPIRED`, `RESULT_EXPIRED`; what
    *   `runJob` throws.
    */
-  resumeRun(id: string, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
+  resumeRun(id: string, options?: RunOptions): Promise<RunOutput & WithResult & WithWarnings & WithTables>;
   /**
    * Cancels a run that hasn't paid, or a batch that hasn't begun. Its call ends with `JOB_CANCELED`, and its `id` is
    * free again. If no job was requested yet, `jobId` is the zero hash.
@@ -56,6 +72,16 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
     cancelRun: bind("cancelRun", cancelRun),
     eraseRun: bind("eraseRun", eraseRun),
 
+    async listRuns(options = {}) {
+      checkSchema("listRuns", signalSchema, options);
+      return await listRunStatuses(getClient(), options.signal);
+    },
+
+    async finishRuns(options) {
+      checkSchema("finishRuns", finishRunsSchema, options);
+      await finishRuns(context, getClient(), options);
+    },
+
     async resumeRun(id, given = {}) {
       checkSchema("resumeRun", runIdSchema, { id });
       checkSchema("resumeRun", runOptionsSchema, given);
@@ -69,13 +95,11 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
       const claimed = await claim(client, key, options.signal);
       try {
         const run = await requireRun(client, claimed);
-        await requirePayable(client, run, options.signal);
-
         const notes = await readNotes(client, run);
         for (const warning of notes.warnings) context.warn(warning);
 
-        const output = await finishJob(await resumeSession(client, run, {}, options), options, id);
-        return withPlainJson({ ...output, ...notes });
+        const output = await continueRun(client, run, id, options);
+        return withPlainJson({ ...withResult(output), ...notes });
       } finally {
         await claimed.unlock();
       }

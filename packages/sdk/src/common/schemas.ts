@@ -40,3 +40,12 @@ export const jsonObjectSchema: z.ZodType<Readonly<Record<string, unknown>>, unkn
   z.string(),
   z.unknown(),
 );
+
+/** A ready program's settings. A fraction has to be text, because its digits and its separator matter. */
+export const settingsSchema: z.ZodType = z.record(
+  z.string(),
+  z.union(
+    [z.string(), z.int(), z.undefined()],
+    'expected text or a whole number. Write a fraction as text, such as "0.5"',
+  ),
+);

@@ -29,6 +29,7 @@ export type Job = {
   /** Only needed while it has no request. */
   readonly prepared?: PreparedPackage;
   readonly notes?: JobRecord["notes"];
+  readonly runId?: JobRecord["runId"];
   readonly tag?: JobTag | undefined;
   readonly reservation?: Reservation | undefined;
 };
@@ -40,7 +41,14 @@ export function createJobSession(client: JobClient, job: Job, call: RunOptions):
     async prepare() {
       const first = getCurrent(state, 0);
       if (first === undefined)
-        return { prepared: job.prepared as PreparedPackage, label, local, notes: job.notes, tag: job.tag };
+        return {
+          prepared: job.prepared as PreparedPackage,
+          label,
+          local,
+          notes: job.notes,
+          runId: job.runId,
+          tag: job.tag,
+        };
 
       const tag = inheritTag(await requireRecord(getRequesterContext(client), first.jobId));
       return { prepared: await prepareAgain(client, first.jobId, local, call), label, local, tag };
@@ -113,8 +121,8 @@ function inheritTag({ jobId, request, tagged }: JobRecord): JobTag | undefined {
   return tagged && { ...tagged, tag: request.nonce >> 128n, known: [...tagged.known, jobId] };
 }
 
-/** Prepares the first job's package for a second panel, with a local result if the first panel was checked by one. */
-async function prepareAgain(
+/** Prepares the first job's package for another request, with a local result if the first job had one. */
+export async function prepareAgain(
   client: JobClient,
   jobId: Hex,
   local: LocalState,

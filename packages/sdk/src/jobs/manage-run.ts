@@ -1,14 +1,14 @@
 // Reads, cancels and erases the run of a job by its idempotency key.
 import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorate/core/internal";
-import { type Hex, zeroHash } from "viem";
+import { type Hex, isHash, zeroHash } from "viem";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
 import { type Claim, requireLock } from "./engine/claim.ts";
 import { getBatchKey, getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
-import { loadState, toRun } from "./engine/saved-state.ts";
-import { type Attempt, getCost, getCurrent, type RunState } from "./engine/state.ts";
+import { loadState, parseState, toRun } from "./engine/saved-state.ts";
+import { type Attempt, getCost, getCurrent, getFirstJob, type RunState } from "./engine/state.ts";
 import {
   cancelReservation,
   eraseReservation,
@@ -20,15 +20,15 @@ import { getRuntime } from "./runtime.ts";
 import type { CanceledRequest } from "./steps/request/cancel-request.ts";
 import { getEvidenceKey } from "./steps/results/saved-evidence.ts";
 import { getResultKey } from "./steps/results/saved-result.ts";
-import { unindexJob } from "./storage/run-index.ts";
+import { markReported, RUN_PREFIX, unindexJob } from "./storage/run-index.ts";
 import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
 import type { Run } from "./types.ts";
 
 /** Where a run stands. */
 export type RunStatus = {
   readonly id: string;
-  /** `running` lasts from the first payment until a call has collected the result, or found that there is none. */
-  readonly status: "unpaid" | "running" | "finished" | "failed" | "canceled" | "erased";
+  /** A `settled` job has ended on chain. `finishRuns` or `resumeRun` then collects its result, or hires a second panel. */
+  readonly status: "unpaid" | "running" | "settled" | "finished" | "failed" | "canceled" | "erased";
   /** Its latest job. A run that is erased, or has yet to request a job, has no `jobId`, `cost` or `run`. */
   readonly jobId?: Hex;
   /** What its settled jobs cost, as far as a call has followed them. In base units, without gas. */
@@ -37,6 +37,13 @@ export type RunStatus = {
   readonly pruned?: true;
   readonly run?: Run;
 };
+
+/** A stored run. */
+export type ListedRun = Pick<RunStatus, "status" | "pruned"> &
+  Required<Pick<RunStatus, "jobId" | "cost" | "run">> & {
+    /** Undefined if its call had none, or was made by a series or an earlier release. */
+    readonly id: string | undefined;
+  };
 
 /** See `RunCalls.getRun`. */
 export async function getRun(client: JobClient, id: string, signal?: AbortSignal): Promise<RunStatus | undefined> {
@@ -50,11 +57,43 @@ export async function getRun(client: JobClient, id: string, signal?: AbortSignal
     const isRepeated = status === "canceled" && state.finishedAt !== undefined && reserved === "unpaid";
     if (isRepeated) return { id, status: "unpaid" };
 
-    return withPlainJson({ id, status, jobId: getLatest(state).jobId, ...getCost(state), run: toRun(state) });
+    return withPlainJson({ id, ...describeRun(state, status) });
   } catch (error) {
     if (!isQuorateError(error, "RUN_ERASED")) throw error;
     return { id, status: "erased" };
   }
+}
+
+/** See `RunCalls.listRuns`. */
+export async function listRunStatuses(client: JobClient, signal?: AbortSignal): Promise<readonly ListedRun[]> {
+  const { runStore, keyStore } = client;
+
+  const runs: ListedRun[] = [];
+  for (const key of await runStore.keys(RUN_PREFIX)) {
+    signal?.throwIfAborted();
+    const state = parseState((await runStore.get(key)) ?? "", key);
+    const record = state && (await keyStore.get(getFirstJob(state)));
+    if (state === undefined || record === undefined) continue;
+
+    runs.push(withPlainJson({ id: record.runId, ...describeRun(state, await readStatus(client, state, signal)) }));
+  }
+  return runs.sort((a, b) => a.run.createdAt - b.run.createdAt);
+}
+
+function describeRun(state: RunState, status: RunStatus["status"]): Omit<ListedRun, "id"> {
+  return { status, jobId: getLatest(state).jobId, ...getCost(state), run: toRun(state) };
+}
+
+/**
+ * The job that has a run's result, or the given one. A job's ID could also be a run's.
+ *
+ * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`
+ */
+export async function resolveJobId(client: JobClient, id: string): Promise<Hex> {
+  const state = await loadState(client.runStore, getRunKey(client, id));
+  if (state !== undefined) return getLatest(state).jobId;
+  if (isHash(id)) return id;
+  throw runUnknown();
 }
 
 /** See `RunCalls.cancelRun`. */
@@ -118,6 +157,7 @@ export async function eraseRun(client: JobClient, id: string, signal?: AbortSign
       await unindexJob(runStore, jobId);
     }
     await eraseReservation(runStore, key);
+    await markReported(runStore, key);
     await saveTombstone(runStore, key, { jobs: [] });
   } finally {
     await unlock();
@@ -194,7 +234,8 @@ async function readStatus(
   if (end !== undefined && isFinished) return end.outcome === "result" ? "finished" : "failed";
 
   const payment = await readPartStatus(getRuntime(client), state, 0, signal);
-  if (payment?.isUnpaid !== true) return "running";
+  if (payment === undefined || payment.stage === "settled") return "settled";
+  if (!payment.isUnpaid) return "running";
   if (payment.record.canceledAt !== undefined) return "canceled";
   if (panel !== "first") return "running";
   return (await hasUnseenCancellation(client.runStore, state.key)) ? "canceled" : "unpaid";

@@ -78,6 +78,14 @@ export async function hasUnseenCancellation(runStore: RunStore, key: string): Pr
   return reserved !== undefined && reserved !== encodeReservation(await runStore.get(CANCELED_PREFIX + key));
 }
 
+/** Returns a function that throws `JOB_CANCELED` once a key is canceled from now on. */
+export async function watchCancellation(runStore: RunStore, key: string): Promise<() => Promise<void>> {
+  const marker = await runStore.get(CANCELED_PREFIX + key);
+  return async () => {
+    if (marker !== (await runStore.get(CANCELED_PREFIX + key))) throw runCanceled();
+  };
+}
+
 /** Waits for the calls that this process has begun with a key, which may not have its lock yet. */
 export async function waitForCalls(runStore: RunStore, key: string, signal: AbortSignal | undefined): Promise<void> {
   const begun = listCalls(runStore, key);

@@ -7,7 +7,7 @@ import { requireFunds } from "./engine/checks.ts";
 import { publishPart } from "./engine/request.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { finishJob } from "./finish-job.ts";
-import { isNew } from "./job-session.ts";
+import { isNew, type JobSession } from "./job-session.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
 import type { JobDraft } from "./prepare/types.ts";
 import { withReservation } from "./reservation.ts";
@@ -66,13 +66,18 @@ export function startTaggedRun(
 /** {@link startRun} for a connection or a series. A run that is resumed at once passes the checks of `runJob`. */
 export async function startDraft(client: JobClient, draft: JobDraft, call: StartOptions): Promise<Run> {
   return withDraft(client, draft, call, async (session, result) => {
-    if (!isNew(session)) return toRun(session.state);
-
-    if (call.opensNow) await requireFunds(session, session.options, undefined);
-    const jobId = await publishPart(session, 0, session.options, "first");
-    lastStarted.set(client.runStore, { jobId, result });
+    const jobId = await publishNewRun(session, call);
+    if (jobId !== undefined) lastStarted.set(client.runStore, { jobId, result });
     return toRun(session.state);
   });
+}
+
+/** Publishes a run's first request. Undefined if it has one. */
+export async function publishNewRun(session: JobSession, { opensNow }: StartOptions): Promise<Hex | undefined> {
+  if (!isNew(session)) return undefined;
+
+  if (opensNow) await requireFunds(session, session.options, undefined);
+  return await publishPart(session, 0, session.options, "first");
 }
 
 /**

@@ -25,7 +25,7 @@ import { getRuntime } from "./runtime.ts";
 import { resolveVia } from "./steps/payment/resolve-via.ts";
 import { assertNotCanceled } from "./steps/storage/update-record.ts";
 import { requireRecord } from "./steps/tracking/recover-job.ts";
-import { indexCall, isRunWithoutId, markKnown } from "./storage/run-index.ts";
+import { indexCall, isRunWithoutId, markKnown, markOpen } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
@@ -213,6 +213,7 @@ async function withNewRun<T>(
     replaced: saved?.replaced,
   };
   if (id === undefined) await indexCall(client.runStore, state);
+  else if (draft.isManaged) await markOpen(client.runStore, key);
 
   const local = { package: prepared.package, result: plan.result };
   const job = {
@@ -224,6 +225,7 @@ async function withNewRun<T>(
     reservation,
     notes: draft.getNotes?.(),
     tag: draft.tag,
+    runId: draft.isManaged ? id : undefined,
   };
   return await use(createJobSession(client, job, call), plan.result);
 }

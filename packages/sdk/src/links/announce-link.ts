@@ -13,6 +13,8 @@ import * as z from "zod";
 import { getBlockHead } from "../chain/reading/head.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { checkSchema } from "../common/check-schema.ts";
+import { settingsSchema } from "../common/schemas.ts";
+import { readSettings } from "../programs/read-settings.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import { parseTableMapping } from "../programs/tables/record.ts";
 import type { RunStore } from "../store/run-store.ts";
@@ -32,7 +34,7 @@ export type LinkRules = {
   /** What readers know it by. It becomes public, and an account can use it only once per chain. */
   readonly name: string;
   /** The program's settings. A count needs `candidates`. Its order for ties is drawn by lot, unless you set `ties`. */
-  readonly settings?: Readonly<Record<string, string>> | undefined;
+  readonly settings?: Readonly<Record<string, string | number | undefined>> | undefined;
   /** How the table will be read. Without it, only the program's own headings are read, and every row counts. */
   readonly mapping?: TableMapping | undefined;
   /** Lines that look like totals or remarks, but count. */
@@ -69,7 +71,7 @@ const lines = z.array(z.int().positive()).optional();
 export const rulesSchema: z.ZodObject = z.strictObject({
   program: z.string().min(1),
   name: z.string(),
-  settings: z.record(z.string(), z.string()).optional(),
+  settings: settingsSchema.optional(),
   mapping: z.looseObject({}).optional(),
   keepLines: lines,
   skipLines: lines,
@@ -95,11 +97,11 @@ export async function announceLink(
   checkSchema("announceLink", optionsSchema, options);
   const { name, keepLines, skipLines, requester = requireAccount(client.client).address } = parameters;
 
-  const program = findProgram(parameters.program, parameters.settings);
+  const program = findProgram(parameters.program, readSettings(parameters));
   if (program === undefined)
     throw new FatalError("USAGE_PROGRAM", `${parameters.program} isn't a built-in ready program, so it has no link.`);
 
-  const settings = withTieOrder(program, resolveSettingAliases(program, parameters.settings ?? {}));
+  const settings = withTieOrder(program, resolveSettingAliases(program, readSettings(parameters)));
   const mapping = parameters.mapping && parseTableMapping(parameters.mapping);
   const { number: block } = await getBlockHead(client.client);
   const opened = await announce(client, { program, settings, mapping, keepLines, skipLines, requester, name }, options);

@@ -1,10 +1,12 @@
 // Saved runs hold these hashes. Never change the hash of a source that was valid before.
+
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { isQuorateError, MAX_PACKAGE_BYTES, ownFiles, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
+import { readSettings } from "../programs/read-settings.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
 import { toRelative } from "./project/disk.ts";
@@ -88,7 +90,7 @@ function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly string[
     env: { ...source.env },
     runtime,
     limits: { ...source.limits },
-    settings: { ...source.settings },
+    settings: readSettings(source),
     // As text, because the order of a mapping's columns can matter.
     table: mapValues({ ...source.table }, (value) => JSON.stringify(value)),
   };
@@ -133,11 +135,11 @@ function hashLocalFiles(source: ProgramSource, ready: Program | undefined): (rea
 
 /** The paths that a source names, with the files of its folders. */
 export function listPaths(source: ProgramSource, ready: Program | undefined): string[] {
-  const { program, stdin, data = [], files = {}, settings = {}, table } = source;
+  const { program, stdin, data = [], files = {}, table } = source;
   const isPath = (name: string | undefined): name is string => name !== undefined && !Object.hasOwn(files, name);
 
   const named = [...[program, stdin].filter(isPath), ...[data].flat().flatMap(expandData)];
-  const inSettings = ready === undefined ? [] : extraFiles(ready, resolveSettingAliases(ready, settings));
+  const inSettings = ready === undefined ? [] : extraFiles(ready, resolveSettingAliases(ready, readSettings(source)));
   return [
     ...named.map((text) => parseNamedFile(text).path),
     ...inSettings.map(({ file }) => file).filter(isPath),

@@ -11,6 +11,7 @@ import {
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
 import { resolveLimits } from "../jobs/limits.ts";
 import { requireHolders } from "../jobs/origins/require-holders.ts";
+import { readSettings } from "../programs/read-settings.ts";
 import { PLACEHOLDERS } from "../programs/seed-placeholders.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import { requireAmounts } from "./add-origins.ts";
@@ -43,7 +44,7 @@ export async function loadReady(ready: Program, source: ProgramSource, context: 
     ready,
     {
       data: [source.data ?? []].flat(),
-      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(placeholders) },
+      settings: { ...resolveSettingAliases(ready, readSettings(source)), ...Object.fromEntries(placeholders) },
     },
     inMemory,
   );

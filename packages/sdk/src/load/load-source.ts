@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { oneLine } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
+import { readSettings } from "../programs/read-settings.ts";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
 import type { CollectedProject } from "./project/collect-project.ts";
 import { requireInMemory } from "./require-in-memory.ts";
@@ -28,7 +29,7 @@ async function loadSource(source: ProgramSource, options: LoadContext): Promise<
   const { spelling } = options;
   const found = source.project ? undefined : await (options.findProgram ?? findProgram)(program);
   // Settings can choose another version than the name alone does.
-  const ready = found === findProgram(program) ? findProgram(program, settings) : found;
+  const ready = found === findProgram(program) ? findProgram(program, readSettings(source)) : found;
   if (!localFiles) requireInMemory(source, ready);
 
   const isFile =

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { extraFiles, type Program } from "@quorate/programs";
+import { readSettings } from "../programs/read-settings.ts";
 import { resolveSettingAliases } from "../programs/setting-aliases.ts";
 import type { ProgramSource } from "./types.ts";
 
@@ -9,9 +10,11 @@ import type { ProgramSource } from "./types.ts";
  * @throws FatalError `USAGE_FILE`
  */
 export function requireInMemory(source: ProgramSource, ready: Program | undefined): void {
-  const { program, stdin, data = [], files = {}, settings = {}, table } = source;
+  const { program, stdin, data = [], files = {}, table } = source;
   const programFiles =
-    ready === undefined ? [program] : extraFiles(ready, resolveSettingAliases(ready, settings)).map(({ file }) => file);
+    ready === undefined
+      ? [program]
+      : extraFiles(ready, resolveSettingAliases(ready, readSettings(source))).map(({ file }) => file);
 
   const missing = [...programFiles, stdin].filter((name) => name !== undefined && !Object.hasOwn(files, name));
   const path = [missing, data, table?.mapping].flat().find((name) => typeof name === "string");

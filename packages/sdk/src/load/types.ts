@@ -34,8 +34,8 @@ export type ProgramSource = {
   readonly runtime?: string | undefined;
   /** Any of `wallTimeMs`, `memoryBytes`, `outputBytes` and `fuel`. A limit that you set is never raised. */
   readonly limits?: LimitOptions | undefined;
-  /** A ready program's settings. */
-  readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** A ready program's settings, as text or whole numbers. */
+  readonly settings?: Readonly<Record<string, string | number | undefined>> | undefined;
   /** How to read a table: its `mapping`, a filter in `where`, or options such as `sheet` and `decimal`. */
   readonly table?: TableOptions | undefined;
 };

@@ -26,7 +26,7 @@ export async function requestJob(context: Context, program: string, options: Req
   const quorate = await connectForJobs(context, token);
   output.progress("uploading the package and publishing the request");
   const call = { signal, diagnose: { format: token.format }, onEvent: showEvents(context, token) };
-  const { attempts, maxTotal: escrowBound } = await quorate.startJob(request, call).catch((error: unknown) => {
+  const { attempts, maxTotal: escrowBound } = await quorate.publishJob(request, call).catch((error: unknown) => {
     throw signal.aborted && request.draw === undefined ? stoppedEarly() : error;
   });
 

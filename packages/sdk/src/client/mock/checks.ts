@@ -21,7 +21,7 @@ import {
   validateFinish,
   validateStart,
 } from "../../queries/checks/parameters.ts";
-import { type CheckSource, reportResults } from "../../queries/checks/report-results.ts";
+import { type CheckSource, reportChecks } from "../../queries/checks/report-results.ts";
 import {
   getTestRecord,
   type TestPersonName,
@@ -169,7 +169,7 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
         warn: (message) => console.warn(`quorate: ${message}`),
         gapMs: 1,
       };
-      return reportResults(source, options);
+      return reportChecks(source, options);
     },
 
     listChecks: async () => [...checks.values()].map(summarize).sort((a, b) => a.deadline - b.deadline),

@@ -21,7 +21,7 @@ export async function publishPart(
   const { signal } = session.call;
 
   const reservation = panel === "first" ? session.work.reservation : undefined;
-  const { prepared, label, local, notes, tag } = await session.work.prepare(part);
+  const { prepared, label, local, notes, runId, tag } = await session.work.prepare(part);
   const job = {
     prepared,
     wishes: options,
@@ -37,7 +37,8 @@ export async function publishPart(
   const { jobId, request, record, missingRelays = [] } = requested;
 
   if (local?.result !== undefined) await saveLocalVote(client, record, local.result);
-  if (notes !== undefined) await updateRecord(session.context, jobId, (current) => ({ ...current, notes }));
+  if (notes !== undefined || runId !== undefined)
+    await updateRecord(session.context, jobId, (current) => ({ ...current, notes, runId }));
   if (state.split === undefined) await indexJob(client.runStore, jobId, state.key);
 
   state.parts[part]?.push({ jobId, panel, maxCost: getMaxJobCost(options) });

@@ -21,7 +21,10 @@ export type Work<Result> = {
   prepare(
     part: number,
   ): Promise<
-    { prepared: PreparedPackage; local?: LocalState; tag?: JobTag | undefined } & Pick<JobRecord, "label" | "notes">
+    { prepared: PreparedPackage; local?: LocalState; tag?: JobTag | undefined } & Pick<
+      JobRecord,
+      "label" | "notes" | "runId"
+    >
   >;
   /** What this call has of a requested job's package and local result. */
   getLocal(part: number, record: JobRecord): Promise<LocalState>;

@@ -28,6 +28,8 @@ export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
 /** A job before preparation. With `draw`, its package is a dry run that still needs a seed. */
 export type JobDraft = Draft<RunParameters> & {
   readonly draw?: DrawDraft | undefined;
+  /** Whether `listRuns` and `finishRuns` know the run by its `id`. A series finishes its own. */
+  readonly isManaged?: boolean | undefined;
   /** Set for a link's job. */
   readonly tag?: JobTag | undefined;
   /** Told which paid run the call continues, or that there's none. */

@@ -13,6 +13,8 @@ export const ID_PREFIX = "job-id-";
 const CALL_PREFIX = "call-";
 const FINISHED_PREFIX = "finished-";
 const KNOWN_PREFIX = "known-";
+const OPEN_PREFIX = "open-";
+const STARTED_PREFIX = "started-";
 
 /** The value of a record whose key says everything. */
 const MARKER = JSON.stringify({ version: 1 });
@@ -64,6 +66,7 @@ export async function listKeysOfCall(store: RunStore, callHash: string): Promise
 
 /** Saves that no call will continue a run. One with an idempotency key, and a batch, can always be asked for again. */
 export async function markFinished(store: RunStore, run: Indexed): Promise<void> {
+  if (run.key.startsWith(ID_PREFIX)) await store.delete(OPEN_PREFIX + run.key);
   if (!isRunWithoutId(run.key)) return;
 
   await store.put(FINISHED_PREFIX + run.key, MARKER);
@@ -86,6 +89,32 @@ export async function listUnknownKeys(store: RunStore, keys: readonly string[]):
 
   const known = new Set(await store.keys(KNOWN_PREFIX));
   return keys.filter((key) => !known.has(KNOWN_PREFIX + key));
+}
+
+/** Lets `finishRuns` find a new run with an idempotency key, in case its call stops after paying. */
+export async function markOpen(store: RunStore, key: string): Promise<void> {
+  await store.delete(STARTED_PREFIX + key);
+  await store.put(OPEN_PREFIX + key, MARKER);
+}
+
+/** Hands a run to `finishRuns`, which pays for it if need be, until it has reported its end. */
+export async function markStarted(store: RunStore, key: string): Promise<void> {
+  await store.put(STARTED_PREFIX + key, MARKER);
+}
+
+export async function isStarted(store: RunStore, key: string): Promise<boolean> {
+  return (await store.get(STARTED_PREFIX + key)) !== undefined;
+}
+
+/** Saves that `finishRuns` has nothing left to do for a run. */
+export async function markReported(store: RunStore, key: string): Promise<void> {
+  for (const prefix of [OPEN_PREFIX, STARTED_PREFIX]) await store.delete(prefix + key);
+}
+
+/** The keys of the runs that `finishRuns` has to look at. */
+export async function listOpenKeys(store: RunStore): Promise<string[]> {
+  const list = async (prefix: string) => (await store.keys(prefix + ID_PREFIX)).map((key) => key.slice(prefix.length));
+  return [...new Set([...(await list(OPEN_PREFIX)), ...(await list(STARTED_PREFIX))])];
 }
 
 export function isRunWithoutId(key: string): boolean {

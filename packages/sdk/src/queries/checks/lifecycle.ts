@@ -5,7 +5,7 @@ import { endCheck, getStarted, isAnswer, isLate, requireCheck, withCheckLock } f
 import { finishCheck } from "./finish-check.ts";
 import { checkAlreadyPaid, validateEnd } from "./parameters.ts";
 import { getQueryId, loadByKey, type StoredCheck, toCheckKey } from "./record.ts";
-import { type CheckSource, reportResults } from "./report-results.ts";
+import { type CheckSource, reportChecks } from "./report-results.ts";
 import type { CheckClient, CheckSummary, FinishChecksOptions, LifecycleClient } from "./types.ts";
 
 /** A tenth of the reads that a relay allows one source by default. */
@@ -28,7 +28,7 @@ export function finishChecks(
     warn,
     gapMs: POLL_GAP_MS,
   };
-  return reportResults(source, options);
+  return reportChecks(source, options);
 }
 
 /** See `CheckLifecycle.listChecks`. */

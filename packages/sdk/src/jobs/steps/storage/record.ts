@@ -50,6 +50,8 @@ export type JobRecord = {
   readonly label?: string | undefined;
   /** The warnings and table readings of the connection's call, as JSON. They're here because they can quote data. */
   readonly notes?: string | undefined;
+  /** The `id` of its run, whose own record only has a hash of it. */
+  readonly runId?: string | undefined;
   /** Whether newcomers may take part in this job, and so read it. */
   readonly welcomeNewcomers?: boolean | undefined;
   /** Set if its nonce has a link's tag. It's only paid for while the account has no other such jobs than `known`. */
@@ -104,6 +106,7 @@ const recordSchema = z.strictObject({
   encryptionPrivateKey: hex(32),
   label: z.string().max(MAX_LABEL).optional(),
   notes: z.string().optional(),
+  runId: z.string().optional(),
   welcomeNewcomers: z.boolean().optional(),
   tagged: z.strictObject({ known: z.array(hex(32)), searchedAtBlock: count, derivesKeys: z.boolean() }).optional(),
   createdAt: count,
