@@ -11,6 +11,7 @@ import type { TableMapping } from "@quorate/tables/internal";
 import type { Address } from "viem";
 import * as z from "zod";
 import { getBlockHead } from "../chain/reading/head.ts";
+import { read } from "../chain/reading/read.ts";
 import { requireAccount } from "../chain/sending/send-call.ts";
 import { checkSchema } from "../common/check-schema.ts";
 import { settingsSchema } from "../common/schemas.ts";
@@ -104,8 +105,9 @@ export async function announceLink(
   const settings = withTieOrder(program, resolveSettingAliases(program, readSettings(parameters)));
   const mapping = parameters.mapping && parseTableMapping(parameters.mapping);
   const { number: block } = await getBlockHead(client.client);
+  const nonce = await read(client.client.public.getTransactionCount({ address: requester }));
   const opened = await announce(client, { program, settings, mapping, keepLines, skipLines, requester, name }, options);
-  await noteName(client.runStore, opened, block);
+  await noteName(client.runStore, opened, { block, nonce });
   if (hasPrivateFilters(mapping)) await notePrivateFilters(openLinkNotes(client.runStore, opened.link));
 
   const [app, keptUntil, isNameShared] = await Promise.all([

@@ -14,12 +14,15 @@ export type LinkNotes = Pick<RunStore, "get" | "put" | "keys">;
 /** The job that was last requested for a link with some data. */
 export type JobNote = { readonly jobId: Hex; readonly showsData: boolean };
 
+/** Where the chain and the organizer's account stood when a link was announced. Its jobs come later. */
+export type Announced = { readonly block: number; readonly nonce: number };
+
 type NamedLink = Pick<OpenedLink, "announcement"> & { readonly link: Pick<Link, "hash"> };
 
 const JOB_KEY = /^[0-9a-f]{64}$/;
 const PRIVATE_FILTERS_KEY = "private-filters";
 
-const nameNoteSchema = z.object({ version: z.literal(1), block: z.int() });
+const nameNoteSchema = z.object({ version: z.literal(1), block: z.int(), nonce: z.int() });
 const jobNoteSchema = z.object({ version: z.literal(1), jobId: hexSchema(32), showsData: z.boolean() });
 
 export function getLinkKey({ hash }: Pick<Link, "hash">): string {
@@ -80,14 +83,14 @@ export async function requireNoPrivateFilters(notes: LinkNotes): Promise<void> {
 }
 
 /** The chain only knows a name once it has a result or a locked list. */
-export function noteName(store: RunStore, named: NamedLink, block: number): Promise<void> {
-  return store.put(getNamePrefix(named) + named.link.hash.slice(2), JSON.stringify({ version: 1, block }));
+export function noteName(store: RunStore, named: NamedLink, announced: Announced): Promise<void> {
+  return store.put(getNamePrefix(named) + named.link.hash.slice(2), JSON.stringify({ version: 1, ...announced }));
 }
 
-/** The block before which a link has no job, if this store announced it. */
-export async function readAnnouncedBlock(store: RunStore, named: NamedLink): Promise<number | undefined> {
+/** Undefined unless this store announced the link. */
+export async function readAnnounced(store: RunStore, named: NamedLink): Promise<Announced | undefined> {
   const text = await store.get(getNamePrefix(named) + named.link.hash.slice(2));
-  return text === undefined ? undefined : nameNoteSchema.safeParse(readJson(text)).data?.block;
+  return text === undefined ? undefined : nameNoteSchema.safeParse(readJson(text)).data;
 }
 
 /** Whether this store has announced another link with the same account and name. */

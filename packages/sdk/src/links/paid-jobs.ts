@@ -4,6 +4,8 @@
 // a hidden list could be guessed from its hash. Instead, a machine that has a job's keys compares its package.
 import { concatBytes, FatalError, isQuorateError, type Package, utf8 } from "@quorate/core/internal";
 import { bytesToBigInt, type Hex, hexToBytes, sha256 } from "viem";
+import { getBlockHead } from "../chain/reading/head.ts";
+import { read } from "../chain/reading/read.ts";
 import { getRequesterContext, type JobClient } from "../jobs/client.ts";
 import { findTaggedJobs, type TaggedJob, type TaggedJobs } from "../jobs/steps/payment/tagged-jobs.ts";
 import type { JobTag } from "../jobs/steps/request/request-job.ts";
@@ -12,7 +14,7 @@ import { requireRecord } from "../jobs/steps/tracking/recover-job.ts";
 import { findRun } from "../jobs/storage/run-record.ts";
 import { isDraw } from "../verify/parse/announcement.ts";
 import type { OpenedLink } from "../verify/read/read-link.ts";
-import { readAnnouncedBlock } from "./link-notes.ts";
+import { readAnnounced } from "./link-notes.ts";
 import { findResult } from "./link-steps.ts";
 import { organizerWording } from "./organizer-wording.ts";
 import { hasSameData, requireLockedList } from "./plan-result.ts";
@@ -42,7 +44,7 @@ const HIDES_DATA = 1n;
  */
 export async function searchLinkJobs(client: JobClient, opened: OpenedLink, signal?: AbortSignal): Promise<TaggedJobs> {
   const { requester, program } = opened.announcement;
-  const fromBlock = (await readAnnouncedBlock(client.runStore, opened)) ?? getRequesterContext(client).fromBlock;
+  const fromBlock = await findFirstBlock(client, opened);
 
   // A draw's job needs the seed, which comes after its lock.
   const notBefore = isDraw(program) ? (opened.lockedAt ?? Number.POSITIVE_INFINITY) : undefined;
@@ -101,6 +103,19 @@ export function getJobTag(
 ): JobTag {
   const tag = getTag(opened) | (showsData ? 0n : HIDES_DATA);
   return { tag, known: jobs.map(({ jobId }) => jobId), searchedAtBlock: block, derivesKeys };
+}
+
+/** A long search takes minutes on a free RPC plan. An account without code that has sent nothing since needs none. */
+async function findFirstBlock(client: JobClient, opened: OpenedLink): Promise<number> {
+  const { public: reader } = client.client;
+  const { requester: address } = opened.announcement;
+  const { block = getRequesterContext(client).fromBlock, nonce = 0 } =
+    (await readAnnounced(client.runStore, opened)) ?? {};
+
+  const { number: head } = await getBlockHead(client.client);
+  const at = { address, blockNumber: BigInt(head) };
+  const [code, sent] = await read(Promise.all([reader.getCode(at), reader.getTransactionCount(at)]));
+  return code === undefined && sent <= nonce ? head : block;
 }
 
 /** Paid jobs carry this value. Never change it. */
