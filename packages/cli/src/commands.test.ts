@@ -187,6 +187,20 @@ test("rejects an ambiguous number with both interpretations, before any RPC call
   );
 });
 
+test("prints no RPC endpoint's key, even from a mistyped URL", async () => {
+  const state = mkdtempSync(join(folder, "keys-"));
+  const add = (url: string) =>
+    call(["network", "add", "a", "--rpc", url, "--chain-id", "31337", "--market", network.market], state);
+
+  const [added, listed] = [
+    await add("http://me:Key12345@127.0.0.1:9/Key12345"),
+    await call(["network", "list"], state),
+  ];
+  const refused = await call(["network", "verify-bytecode", "--rpc", "wss://127.0.0.1:9/Key12345"], state);
+  assert.deepEqual([added.value.rpc, listed.code, refused.code], [["127.0.0.1:9"], 0, 2]);
+  assert.doesNotMatch(JSON.stringify([added, listed, refused]), /Key12345/);
+});
+
 test("reports each corrupt file in a state folder", async () => {
   const garbage = mkdtempSync(join(folder, "garbage-"));
   for (const name of ["config.json", "trust.json"]) writeFileSync(join(garbage, name), "\u0000\u0001garbage");

@@ -16,7 +16,7 @@ export { isLeaving, type OpenWork, setLeaving } from "./host/leaving.ts";
 export { createLogger, throttleInfoLogs } from "./host/logger.ts";
 export { createMetrics, type Metrics } from "./host/metrics.ts";
 export { loadPolicyFile, parsePolicy, setJsonMembers, setJsonValue } from "./host/policy-file.ts";
-export { endpointName, redact } from "./host/redact.ts";
+export { redact } from "./host/redact.ts";
 export { runService } from "./host/run-service.ts";
 export { RUNWAY_WARNING_DAYS, type Runway, watchRunway } from "./host/runway.ts";
 export { readBody } from "./http/body.ts";

@@ -176,7 +176,7 @@ for (const first of ["rejects", "broken"] as const) {
 test("doesn't quote an API key that an endpoint repeats", async (t) => {
   const { connect, run } = setUp(t, ["lost", "rejects"]);
   const [answers] = await run(connect().getChainId().catch(findEndpointAnswers));
-  assert.equal(answers, 'RPC endpoints: 127.0.0.1:1 (HTTP 404: "Cannot POST /…/noreverts"), 127.0.0.1:2 (no).');
+  assert.equal(answers, 'RPC endpoints: 127.0.0.1:1 (HTTP 404: "Cannot POST …"), 127.0.0.1:2 (no).');
 });
 
 for (const kind of ["lost", "rejects", "down", "limits", "hangs"] as const) {

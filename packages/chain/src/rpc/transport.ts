@@ -2,6 +2,7 @@
 
 import {
   checkOptions,
+  endpointName,
   getServerHealth,
   type Logger,
   type NodeLimits,
@@ -13,7 +14,6 @@ import { createPublicClient, createTransport, http, type PublicClient, type Tran
 import { isEndpointAnswer } from "../rpc-errors.ts";
 import { type CallLimiter, createCallLimiter, getKnownLogRange } from "../sources/call-limiter.ts";
 import { parseRpcLimitError } from "../sources/limit-errors.ts";
-import { getHost } from "../sources/limits.ts";
 import { type Endpoint, isFailing, type RpcCall } from "./endpoint.ts";
 import { mayWaitBriefly, sendWithFailover } from "./failover.ts";
 import { redactError } from "./redact.ts";
@@ -137,7 +137,7 @@ function createEndpoints(
           .catch((error: unknown) => Promise.reject(redactError(error, url)));
       return limit(call.method, () => health.ask(attempt, watch), { signal, mayWait, isUnbatched: true });
     };
-    return { ...known, name: getHost(url), health, send, value: { ...value, ...known.value } };
+    return { ...known, name: endpointName(url), health, send, value: { ...value, ...known.value } };
   });
 }
 

@@ -59,12 +59,3 @@ const weights: Readonly<Record<string, number>> = { eth_getLogs: 3, eth_getBlock
 export function getCallWeights(url: string): (method: string) => number {
   return getPresetLimits(url).isByCost === true ? (method) => weights[method] ?? 1 : () => 1;
 }
-
-/** Names an endpoint without the API key that its URL may hold. */
-export function getHost(url: string): string {
-  try {
-    return new URL(url).host;
-  } catch {
-    return "rpc";
-  }
-}

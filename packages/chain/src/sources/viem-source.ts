@@ -1,11 +1,11 @@
-import { checkOptions, getServerHealth, type NodeLimits, type OptionNames } from "@quorate/core/internal";
+import { checkOptions, endpointName, getServerHealth, type NodeLimits, type OptionNames } from "@quorate/core/internal";
 import { createClient, getAddress, type Hex, http } from "viem";
 import { SourceLiedError } from "../errors.ts";
 import { errorText, isEndpointAnswer } from "../rpc-errors.ts";
 import type { BlockHeader, BlockSource, ChainWarning, LogFilter, RawLog } from "../types.ts";
 import { headerHash, listUnknownFields, type RpcHeader } from "./header-hash.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
-import { getCallWeights, getHost, getPresetLimits, MAX_CONCURRENT_REQUESTS } from "./limits.ts";
+import { getCallWeights, getPresetLimits, MAX_CONCURRENT_REQUESTS } from "./limits.ts";
 import { createLogReader, type LogSearch } from "./log-reader.ts";
 import { createRateLimiter, getRateLimiter } from "./rate-limiter.ts";
 
@@ -127,7 +127,7 @@ const VIEM_BLOCK_SOURCE_OPTIONS: OptionNames<ViemBlockSourceOptions> = {
  */
 export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBlockSourceOptions = {}): BlockSource {
   checkOptions("viemBlockSource", options, VIEM_BLOCK_SOURCE_OPTIONS);
-  const name = options.name ?? (typeof urlOrClient === "string" ? getHost(urlOrClient) : "rpc");
+  const name = options.name ?? (typeof urlOrClient === "string" ? endpointName(urlOrClient) : "rpc");
   const mode = options.verifyHeaders ?? "auto";
   const limits: NodeLimits = {
     ...options.limits,

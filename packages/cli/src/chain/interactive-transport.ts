@@ -1,6 +1,5 @@
 import { type RpcTransportOptions, rpcTransport } from "@quorate/chain";
-import { getServerHealth } from "@quorate/core/internal";
-import { endpointName } from "@quorate/service/internal";
+import { endpointName, getServerHealth } from "@quorate/core/internal";
 import type { Transport } from "viem";
 import { formatDuration } from "../input/units.ts";
 import type { Output } from "../output/output.ts";

@@ -1,7 +1,7 @@
 import { findEndpointAnswers, parseRpcLimitError } from "@quorate/chain/internal";
 import { FatalError, RetryableError } from "@quorate/core";
+import { endpointName } from "@quorate/core/internal";
 import { createChainClient, toViemChain } from "@quorate/sdk/internal";
-import { endpointName } from "@quorate/service/internal";
 import type { LocalAccount, Transport, WalletClient } from "viem";
 import { createWalletClient, HttpRequestError, type PublicClient, RpcRequestError } from "viem";
 import type { Network } from "../state/config.ts";

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { endpointName } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { createSafeOption } from "../account/safe-option.ts";
 import { action, lazyAction } from "../framework/action.ts";
@@ -43,7 +44,7 @@ export function networkCommand(command: Command): void {
         // A file's contracts were checked, and with an explicit chain ID this works offline.
         if (options.market !== undefined && (options.file ?? options.chainId) === undefined)
           await warnIfNoJobMarket(context, network);
-        context.output.result({ name, ...network }, [
+        context.output.result({ name, ...hideKeys(network) }, [
           `Network ${name}: market ${network.market} on chain ${network.chainId}.`,
           ...describeFounders(network),
           ...(options.maxFee === undefined
@@ -76,7 +77,10 @@ export function networkCommand(command: Command): void {
     .action(
       action(async ({ config, output }) => {
         output.result(
-          { default: config.network, networks: config.networks },
+          {
+            default: config.network,
+            networks: Object.fromEntries(Object.entries(config.networks).map(([name, each]) => [name, hideKeys(each)])),
+          },
           Object.keys(config.networks).length === 0
             ? ["No network yet. Join a market with: quorate join LINK"]
             : Object.entries(config.networks).map(
@@ -205,4 +209,9 @@ function withChain(command: Command): Command {
     "--founding-provider <name=address...>",
     'providers that newcomers are asked to trust, and the SDK trusts by default, or "none"',
   );
+}
+
+/** An RPC URL may hold an API key. */
+function hideKeys<Network extends { readonly rpc: readonly string[] }>(network: Network): Network {
+  return { ...network, rpc: network.rpc.map(endpointName) };
 }

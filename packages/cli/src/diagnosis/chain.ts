@@ -1,7 +1,8 @@
 // Checks of the endpoints, the clock, the contracts and this member's account.
+
 import { formatGasMoney, rpcTransport } from "@quorate/chain/internal";
+import { endpointName } from "@quorate/core/internal";
 import { getFunds } from "@quorate/sdk/actions";
-import { endpointName } from "@quorate/service/internal";
 import { createPublicClient } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
 import { describeEndpointFailure } from "../chain/rpc-clients.ts";

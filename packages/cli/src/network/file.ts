@@ -1,4 +1,4 @@
-import { FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core/internal";
+import { endpointName, FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core/internal";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk/internal";
 import { listUrls } from "@quorate/sdk/internal/directory";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
@@ -114,5 +114,8 @@ function isSecure({ protocol, hostname }: URL): boolean {
 export function requireUrls(urls: readonly string[] | undefined, option: string): void {
   const wrong = urls?.find((url) => !urlSetting.safeParse(url).success);
   if (wrong !== undefined)
-    throw new FatalError("USAGE_NETWORK", `${option} "${wrong}" isn't a URL. It starts with http:// or https://.`);
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `${option} "${endpointName(wrong)}" isn't a URL. It starts with http:// or https://.`,
+    );
 }

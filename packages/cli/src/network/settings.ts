@@ -12,9 +12,15 @@ import {
   tokensOf,
   viemBlockSource,
 } from "@quorate/chain/internal";
-import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core/internal";
+import {
+  type Address,
+  endpointName,
+  FatalError,
+  type NodeLimits,
+  RetryableError,
+  readNumber,
+} from "@quorate/core/internal";
 import type { NetworkFile } from "@quorate/sdk/internal";
-import { endpointName } from "@quorate/service/internal";
 import { createPublicClient, getAbiItem, isAddressEqual, toFunctionSelector } from "viem";
 import * as z from "zod";
 import { type Caller, interactiveTransport } from "../chain/interactive-transport.ts";
@@ -343,7 +349,7 @@ async function fetchChainId(urls: readonly string[], limits: NodeLimits | undefi
   if (url !== undefined)
     throw new FatalError(
       "USAGE_NETWORK",
-      `--rpc "${url}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
+      `--rpc "${endpointName(url)}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
     );
   try {
     return await createPublicClient({

@@ -1,7 +1,6 @@
 import { jobMarketArtifact, jobOrdersArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
-import { type Address, type Hex, isQuorateError } from "@quorate/core/internal";
+import { type Address, endpointName, type Hex, isQuorateError } from "@quorate/core/internal";
 import { type Finding, MARKET_WINDOWS, verifyContracts } from "@quorate/sdk/internal/directory";
-import { endpointName } from "@quorate/service/internal";
 import { encodeDeployData, type PublicClient } from "viem";
 import { describeEndpointFailure, openEndpointClients } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";

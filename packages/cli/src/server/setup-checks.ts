@@ -1,9 +1,8 @@
 // Checks that all guided setups share.
 
 import { viemBlockSource } from "@quorate/chain";
-import { type Address, FatalError, RetryableError } from "@quorate/core/internal";
+import { type Address, endpointName, FatalError, RetryableError } from "@quorate/core/internal";
 import { limitSignal } from "@quorate/sdk/internal";
-import { endpointName } from "@quorate/service/internal";
 import { MAX_CLOCK_SKEW_S } from "@quorate/wire/internal";
 import { describeEndpointFailure } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";

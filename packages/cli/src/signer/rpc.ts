@@ -5,7 +5,7 @@ import { request as requestHttps } from "node:https";
 import { connect } from "node:net";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { FatalError, isLoopbackUrl } from "@quorate/core/internal";
+import { endpointName, FatalError, isLoopbackUrl } from "@quorate/core/internal";
 import * as z from "zod";
 
 /** The signer answered with an error. */
@@ -52,7 +52,7 @@ export function isLocalEndpoint(endpoint: string): boolean {
 
 /** An endpoint without any credentials in its URL. */
 export function formatEndpoint(endpoint: string): string {
-  return isUrl(endpoint) ? new URL(endpoint).origin : endpoint;
+  return isUrl(endpoint) ? `${new URL(endpoint).protocol}//${endpointName(endpoint)}` : endpoint;
 }
 
 /**

@@ -1,5 +1,7 @@
 // Joins a market by its link, with the checks of `quorate join`.
+
 import { rpcEndpoints } from "@quorate/chain/internal";
+import { endpointName } from "@quorate/core/internal";
 import type { PublicClient } from "viem";
 import type { Network, NetworkFile } from "../chain/clients/network.ts";
 import { createChainClient } from "../chain/clients/public-client.ts";
@@ -68,7 +70,7 @@ async function listEndpoints(network: Network, wallet: Wallet): Promise<readonly
     if (chainId === undefined) return [];
 
     requireChain("RPC endpoint", chainId, network.chainId);
-    return [[new URL(network.rpc[index] as string).host, node] as const];
+    return [[endpointName(network.rpc[index] as string), node] as const];
   });
 
   const nodes = (await Promise.all(probing)).flat();

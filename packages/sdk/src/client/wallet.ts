@@ -1,4 +1,5 @@
 import { rpcTransport } from "@quorate/chain";
+import { redactOwnUrl } from "@quorate/chain/internal";
 import {
   FatalError,
   hasPrivateSignatures,
@@ -6,6 +7,7 @@ import {
   markSignaturesPrivate,
   RetryableError,
 } from "@quorate/core/internal";
+import type { Transport } from "viem";
 import {
   createPublicClient,
   createWalletClient,
@@ -49,7 +51,7 @@ export async function connectWallet(
   const transport =
     rpc.length > 0
       ? rpcTransport(rpc, { limits: rpcLimits, logger, getSignal: getRpcSignal })
-      : own && custom(own, { retryCount: 0 });
+      : own && toTransport(own);
   if (transport === undefined) throw endpointMissing();
 
   const publicClient = createChainClient(network, transport);
@@ -77,7 +79,14 @@ export async function connectDirectory(
 
   const { own } = await inspectWallet(wallet);
   if (own === undefined) throw endpointMissing();
-  return { public: createPublicClient({ transport: custom(own, { retryCount: 0 }) }) };
+  return { public: createPublicClient({ transport: toTransport(own) }) };
+}
+
+/** The wallet's own endpoint, whose URL may hold a key. */
+function toTransport(own: Parameters<typeof custom>[0]): Transport {
+  const request = (...call: unknown[]) =>
+    own.request(...call).catch((error: unknown) => Promise.reject(redactOwnUrl(error)));
+  return custom({ request }, { retryCount: 0 });
 }
 
 function endpointMissing(): FatalError {

@@ -14,7 +14,7 @@ import { startHealthServer } from "./health.ts";
 import { createLogger, throttleInfoLogs } from "./logger.ts";
 import { createMetrics } from "./metrics.ts";
 import { loadPolicyFile, PolicyError, parsePolicy } from "./policy-file.ts";
-import { endpointName, redact } from "./redact.ts";
+import { redact } from "./redact.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
@@ -56,7 +56,7 @@ test("redacts secrets at any depth, in any spelling, and in errors and URLs", ()
   const loop: Record<string, unknown> = {};
   loop.self = loop;
   assert.deepEqual(redact(loop), { self: "[…]" });
-  assert.equal(endpointName("https://mainnet.example/v3/secret"), "mainnet.example");
+  assert.equal(redact("at https://0a1b2c3d4e5f.rpc.example"), "at https://….rpc.example/…");
 });
 
 test("honors log levels, and prints one line per event in the pretty format", () => {

@@ -1,4 +1,4 @@
-import { QuorateError } from "@quorate/core";
+import { endpointName, QuorateError } from "@quorate/core/internal";
 
 /** Names of fields whose values never reach a log; compared without case, `-` and `_`. */
 const secretNames =
@@ -6,24 +6,13 @@ const secretNames =
 const hidden = "[redacted]";
 const maxDepth = 8;
 
-/**
- * Returns a URL's host, which identifies an endpoint without the API key in its path or query. Other strings are
- * returned unchanged.
- */
-export function endpointName(url: string): string {
-  try {
-    return new URL(url).host || url;
-  } catch {
-    return url;
-  }
-}
-
 function withoutUrls(text: string): string {
   return text.replace(/\b(https?|wss?):\/\/[^\s"'<>]+/gi, (url, scheme: string) => {
     try {
       const parsed = new URL(url);
-      const bare = parsed.pathname === "/" && parsed.search === "" && parsed.username === "";
-      return bare ? url : `${scheme}://${parsed.host}/…`;
+      const bare = parsed.pathname === "/" && parsed.search === "" && parsed.username + parsed.password === "";
+      const name = endpointName(url);
+      return bare && !name.includes("…") ? url : `${scheme}://${name}/…`;
     } catch {
       return hidden;
     }

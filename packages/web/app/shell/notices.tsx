@@ -1,3 +1,4 @@
+import { endpointName } from "@quorate/core/internal";
 import type { ReactNode } from "react";
 import { useSwitchChain } from "wagmi";
 import { useProfiles, useSession } from "../connection/index.ts";
@@ -59,7 +60,10 @@ function ChainNotice(): ReactNode {
           <a className="small" href={routes.settings}>
             Use another endpoint
           </a>
-          <ErrorDetails code={problem.code} message={`${network.rpc.join(", ")}: ${problem.message}`} />
+          <ErrorDetails
+            code={problem.code}
+            message={`${network.rpc.map(endpointName).join(", ")}: ${problem.message}`}
+          />
         </>
       ) : (
         <p>You're offline. Check your connection.</p>

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { endpointName } from "@quorate/core/internal";
 import {
   type FetchedOrigin,
   fetchOrigins,
@@ -37,7 +38,10 @@ export function getOriginRpc(
 ): (chainId: number) => readonly string[] {
   const bad = originRpc.find((url) => !/^https?:/i.test(url) || !URL.canParse(url));
   if (bad !== undefined)
-    throw new FatalError("USAGE_NETWORK", `--origin-rpc "${bad}" isn't a URL. It starts with http:// or https://.`);
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `--origin-rpc "${endpointName(bad)}" isn't a URL. It starts with http:// or https://.`,
+    );
   const selected = config.networks[options.network ?? config.network ?? ""];
   return (chainId) => {
     // Two networks can share a chain ID without sharing a chain, as local ones do.

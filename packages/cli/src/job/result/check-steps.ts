@@ -2,6 +2,7 @@
 import { rmSync, statSync } from "node:fs";
 import {
   type Address,
+  endpointName,
   FatalError,
   isQuorateError,
   oneLine,
@@ -75,7 +76,7 @@ export function requireRpcUrls(rpc: readonly string[] | undefined): void {
   if (bad !== undefined) {
     throw new FatalError(
       "USAGE_NETWORK",
-      `--rpc "${bad}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
+      `--rpc "${endpointName(bad)}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
     );
   }
 }

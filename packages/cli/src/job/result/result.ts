@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import {
+  endpointName,
   FatalError,
   type Hex,
   parseManifest,
@@ -141,7 +142,8 @@ export async function certify(
 export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">, file: string): readonly string[] {
   const { chainId, market, rpc } = network;
   const command = `quorate check ${shellWord(file)} --market ${market} --rpc`;
-  if (isLocal(network)) return [`${command} ${rpc.join(" ")}`];
+  const hasNoKey = rpc.every((url) => url.replace(/\/$/, "") === `http://${endpointName(url)}`);
+  if (isLocal(network) && hasNoKey) return [`${command} ${rpc.join(" ")}`];
   return [
     `${command} URL URL`,
     `Each URL is an RPC endpoint of chain ${chainId}. Choose two from different operators.`,

@@ -1,5 +1,5 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { findEndpointAnswers, findQuorateError, revertDataIn } from "@quorate/chain/internal";
+import { findEndpointAnswers, findQuorateError, redactOwnUrl, revertDataIn } from "@quorate/chain/internal";
 import { FatalError, OfferFault, QuorateError, RetryableError, visibleText } from "@quorate/core/internal";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
 import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
@@ -175,6 +175,7 @@ function findTokenError(reason: string): string {
  *   `NODE_UNREACHABLE` if there was no response.
  */
 export function toContractError(error: unknown, options: { readonly hash?: Hex } = {}): QuorateError {
+  redactOwnUrl(error);
   const own = findQuorateError(error);
   if (own !== undefined) return own;
   const data = getRevertData(error);

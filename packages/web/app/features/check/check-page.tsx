@@ -1,3 +1,4 @@
+import { endpointName } from "@quorate/core/internal";
 import { personLike } from "@quorate/proofs/internal";
 import type { AcceptedReceipts } from "@quorate/receipt-check";
 import { isHandoverSecret } from "@quorate/wire/internal";
@@ -294,7 +295,7 @@ function OnNetwork({
             <div className="stack-wide">
               <Steps steps={checked.steps} />
               <p className="soft small">
-                The check runs in this browser, against {network.name} at {network.rpc.join(", ")}.
+                The check runs in this browser, against {network.name} at {network.rpc.map(endpointName).join(", ")}.
               </p>
               {checked.signals.length === 0 ? undefined : <Signals checked={checked} />}
             </div>
