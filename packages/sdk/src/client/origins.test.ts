@@ -38,6 +38,7 @@ function connect(ends: number[] = []): JobCalls {
   const context = {
     token: { address: testAddress(2), symbol: "tUSD", decimals: 6 },
     market: { trustPolicy: parseTrustPolicy({ version: 1, accept: "anyone" }) },
+    jobs: {},
     warn: assert.fail,
   };
   return createJobCalls(context as unknown as ConnectionContext, () => client as unknown as JobClient);
