@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { JobOptions } from "@quorate/sdk/jobs";
-import { fileKeyStore } from "@quorate/sdk/node";
 import type { Requester } from "@quorate/sdk/steps";
 import { freePorts } from "@quorate/testkit";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
@@ -27,7 +26,7 @@ export async function withHonestMarket<T>(
   use: (site: HonestMarket) => Promise<T>,
   { policy = {}, blockTimeMs = 1_000 }: { readonly policy?: object; readonly blockTimeMs?: number } = {},
 ): Promise<T> {
-  const { startLocalMarket, createFaucet, connectRequester } = await bundledDevnet();
+  const { startLocalMarket, createFaucet, connectJobClient } = await bundledDevnet();
   const above = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const folder = join(above, "market");
   const market = await startLocalMarket({
@@ -46,7 +45,7 @@ export async function withHonestMarket<T>(
     const config = JSON.parse(readFileSync(join(folder, "requester.json"), "utf8")) as RequesterConfig;
     return await use({
       market,
-      requester: await connectRequester(config, fileKeyStore({ directory: join(config.home, "bench") })),
+      requester: (await connectJobClient(config)).requester,
       jobOptions: {
         token: deployment.token,
         priceCeiling: dollars(150),

@@ -8,7 +8,7 @@ import { fileKeyStore, fileRunStore } from "@quorate/sdk/node";
 import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { keyAccountFrom } from "@quorate/service/internal";
 import { createRelayClient } from "@quorate/wire";
-import { createPublicClient, http, type PublicClient } from "viem";
+import { createPublicClient, hexToBytes, http, keccak256, type PublicClient } from "viem";
 import { createSigningClient } from "../../packages/devnet/src/keys.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
@@ -55,7 +55,10 @@ const node = createPublicClient({ transport, pollingInterval: 500 }) as PublicCl
 const client = createJobClient({
   client: createSigningClient({ ...order, client: node, account: keyAccountFrom(order.privateKey) }),
   relays: createRelayClient({ urls: [...order.relays], domain: { chainId: order.chainId, market: order.market } }),
-  keyStore: fileKeyStore({ directory: join(order.folder, "keys") }),
+  keyStore: fileKeyStore({
+    directory: join(order.folder, "keys"),
+    key: async () => hexToBytes(keccak256(order.privateKey)),
+  }),
   runStore: fileRunStore({ directory: join(order.folder, "runs") }),
   trustPolicy: parseTrustPolicy({ version: 1, allow: order.providers.map((provider) => ({ provider })) }),
   fromBlock: order.fromBlock,

@@ -3,5 +3,5 @@ export { deployMarket, localWindows } from "./deploy.ts";
 export { createFaucet } from "./faucet.ts";
 export { type LocalMarket, startLocalMarket } from "./market.ts";
 export { startActor, waitForLine } from "./processes.ts";
-export { connectRequester } from "./requester-client.ts";
+export { connectJobClient } from "./requester-client.ts";
 export { runDevnet } from "./run-devnet.ts";

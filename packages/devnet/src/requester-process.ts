@@ -4,11 +4,9 @@
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { type Hex, sealAad, sealTo, untilAborted } from "@quorate/core/internal";
 import { type JobClient, type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
 import { type JobRecord, makePackage, type RequesterKeyStore, type Selection } from "@quorate/sdk/internal/steps";
-import { fileKeyStore } from "@quorate/sdk/node";
 import { createLogger, runService } from "@quorate/service/internal";
 import { bytesToHex, hexToBytes } from "viem";
 import { toFailedEvent } from "./channel.ts";
@@ -21,7 +19,7 @@ const config = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Re
 
 process.exitCode = await runService(
   async (signal) => {
-    const client = await connectJobClient(config, fileKeyStore({ directory: join(config.home, "jobs") }));
+    const client = await connectJobClient(config);
     const jobs: Promise<void>[] = [];
     process.channel?.ref();
     process.on("message", (command: RequesterCommand) => {

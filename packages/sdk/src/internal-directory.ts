@@ -2,8 +2,8 @@
 
 export { CREATE2_PROXY, deploySingleton } from "./chain/sending/deploy-singleton.ts";
 export { sendCall } from "./chain/sending/send-call.ts";
-export { openDirectoryStore } from "./client/directory-store.ts";
 export { readMarketFile } from "./client/joined-market.ts";
+export { openDirectoryStore } from "./client/store/directory-store.ts";
 export { getListedSettings, isSameMarket, toAmendment } from "./market/directory/amendments.ts";
 export { followKeys, hasNewKeys, NEW_KEYS } from "./market/directory/apply-news.ts";
 export { matchesBuild } from "./market/directory/build.ts";

@@ -1,19 +1,23 @@
 // For Quorate's own packages. Any release may change these.
 
-export {
-  type AccountFolder,
-  getJobProtection,
-  getQueryProtection,
-  listAccountFolders,
-} from "./client/account-folders.ts";
-export { openSendingStore } from "./client/account-journal.ts";
 export type { Token } from "./client/amounts.ts";
 export { bindConnection } from "./client/connect.ts";
 export type { FrontEnd, LoadedWork, WithFrontEnd } from "./client/front-end.ts";
 export type { BatchRequest, JobRequest } from "./client/job-request.ts";
 export { getLinkedRules, withJobFileNames } from "./client/link-request.ts";
-export { toSendingStore } from "./client/sending-store.ts";
-export { toStoreKey } from "./client/store-secrets.ts";
+export {
+  type AccountFolder,
+  getDefaultRoot,
+  listAccountFolders,
+  locateAccountFolder,
+} from "./client/store/account-folders.ts";
+export { openSendingStore } from "./client/store/account-journal.ts";
+export { type AccountStore, toJobStores, toQueryStores } from "./client/store/account-store.ts";
+export { type FolderAccess, getProtection, isFromCommandLine, openFolderStore } from "./client/store/folder-store.ts";
+export { isMoved } from "./client/store/moved-marker.ts";
+export { type RunRecord, readRunRecords } from "./client/store/run-records.ts";
+export { toStoreKey } from "./client/store/store-secrets.ts";
+export { upgradeFolder } from "./client/store/upgrade-folder.ts";
 export { openTrackRecordFile } from "./client/track-record-file.ts";
 export { download } from "./common/download.ts";
 export { adviseOption } from "./jobs/advise-option.ts";
@@ -42,4 +46,6 @@ export { ADVISE_SIGNS, describeQuestion } from "./programs/tables/open-questions
 export { quoteText } from "./programs/tables/quote.ts";
 export { fileCheckStore } from "./queries/checks/file-check-store.ts";
 export type { StartCheckParameters } from "./queries/checks/types.ts";
-export { type FileQueryStoreOptions, fileQueryStore } from "./queries/storage/file-query-store.ts";
+export { fileQueryStore } from "./queries/storage/file-query-store.ts";
+export { toPassphrase } from "./store/passphrase.ts";
+export { putIfAbsent } from "./store/section.ts";

@@ -2,7 +2,7 @@
 // market, but each has its own user, key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, type TestContext, test } from "node:test";
 import { createFaucet } from "@quorate/devnet";
@@ -399,7 +399,10 @@ test("writes only the result to a file or to standard output", async () => {
   assert.match(fetched.resultHash as string, HEX32);
   assert.match(fetched.from as string, ADDRESS);
   assert.deepEqual(JSON.parse(readFileSync(file, "utf8")), RESULT);
-  assert.ok(existsSync(join(user.home, "workflows", `evidence-${jobId}.json`)), "it ends with the evidence saved");
+  assert.ok(
+    globSync(`sdk/*/*/runs/evidence-${jobId}.json`, { cwd: user.home }).length > 0,
+    "it ends with the evidence saved",
+  );
   const piped = await quorate(["job", "result", jobId], user);
   assert.equal(piped.code, 0, piped.stderr);
   assert.deepEqual(piped.stdout, readFileSync(file));
@@ -851,8 +854,8 @@ test("restores a backup into another folder, and rejects a damaged one", async (
   const { user, jobId } = await settledJob();
   const copy = join(folder, "copy of the user");
   const saved = await ok(["backup", copy], user);
-  assert.ok(Object.keys(saved.files as object).includes(`jobs/${jobId}.json`));
-  assert.equal(Object.keys(saved.files as object).filter((file) => file.startsWith("workflows/job-")).length, 1);
+  assert.ok(Object.keys(saved.files as object).some((file) => file.endsWith(`/jobs/${jobId}.json`)));
+  assert.equal(Object.keys(saved.files as object).filter((file) => file.includes("/runs/job-")).length, 1);
   await fails(["backup", copy], { code: "FILE_EXISTS", exit: 2 }, user);
   const restored = { ...user, home: join(folder, "restored user") };
   assert.equal((await ok(["restore", copy], restored)).home, restored.home);
@@ -888,7 +891,7 @@ test("distinguishes unknown, ambiguous and damaged jobs", async (t) => {
   await fails(["job", "watch", `0x${"ab".repeat(32)}`], { code: "JOB_UNKNOWN", exit: 4 }, user);
   await fails(["job", "open", `0x${"ab".repeat(32)}`, "--yes"], { code: "JOB_UNKNOWN", exit: 4 }, user);
   const twin = `${jobId.slice(0, 20)}${"0".repeat(46)}`;
-  const damaged = join(user.home, "jobs", `${twin}.json`);
+  const damaged = join(user.home, String(globSync("sdk/*/*/jobs", { cwd: user.home })), `${twin}.json`);
   writeFileSync(damaged, "garbage");
   t.after(() => rmSync(damaged));
   const both = await fails(["job", "result", jobId.slice(0, 20)], { code: "JOB_AMBIGUOUS", exit: 4 }, user);

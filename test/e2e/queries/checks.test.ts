@@ -67,7 +67,7 @@ async function createClient(t: TestContext) {
     network: quorate.network,
     relays: market.relays,
     sending: quorate.queries.sending ?? assert.fail(),
-    checkStore: fileCheckStore({ directory: await temporaryFolder(t) }),
+    checkStore: fileCheckStore({ directory: await temporaryFolder(t), key: new Uint8Array(32) }),
   };
   return { client, getSpent };
 }

@@ -1,6 +1,6 @@
 // Lost, restored or planted files must not cause a second vote, an unrevealable vote or a forged record.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, test } from "node:test";
@@ -17,7 +17,7 @@ import {
   silentLogger,
   systemClock,
 } from "@quorate/core/internal";
-import type { JobRecord } from "@quorate/sdk/internal/steps";
+import { encodeJobRecord, type JobRecord } from "@quorate/sdk/internal/steps";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, buildManifest, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { hexToBytes } from "viem";
@@ -115,13 +115,10 @@ describe("a key store with a passphrase", () => {
       createdAtBlock: 1,
       transactions: [],
     };
-    const thief = fileKeyStore({ directory: join(folder, "thief") });
-    await thief.put(record);
-    const planted = await readFile(join(folder, "thief", `${record.jobId}.json`), "utf8");
     const store = fileKeyStore({ directory: join(folder, "own"), passphrase: "correct horse" });
     await store.put(record);
     assert.equal((await store.get(record.jobId))?.packageKey, record.packageKey);
-    await writeFile(join(folder, "own", `${record.jobId}.json`), planted);
+    await writeFile(join(folder, "own", `${record.jobId}.json`), encodeJobRecord(record));
     await assertCode(store.get(record.jobId), "KEY_STORE_DAMAGED");
     await assertCode(store.list(), "KEY_STORE_DAMAGED");
   });

@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core/internal";
+import { listAccountFolders } from "@quorate/sdk/internal/node";
 import { type CliOptions, fails, notGreen, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { PRICE } from "../sdk/fixture.ts";
 import { startCliMarket } from "./scripted-market.ts";
@@ -84,7 +85,7 @@ test("a finished batch keeps its results when it's run again without its jobs' k
   assert.equal((await ok([...map, "--header", "1"], user)).done, 2);
   assert.equal((await ok(map, user)).done, 2, "a batch continues with the heading that it began with");
   const results = readFileSync(join(out, "results.csv"), "utf8");
-  rmSync(join(user.home, "jobs"), { recursive: true });
+  for (const { jobs } of listAccountFolders(user.home)) rmSync(jobs, { recursive: true });
 
   await fails(map, { code: "MAP_UNFINISHED", exit: 3 }, user);
   assert.equal(readFileSync(join(out, "results.csv"), "utf8"), results);

@@ -21,7 +21,14 @@ import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/
 import type { CheckClient } from "@quorate/sdk/internal/checks";
 import { getFingerprint, isAuthentic, selectNews } from "@quorate/sdk/internal/directory";
 import { listRuns } from "@quorate/sdk/internal/jobs";
-import { fileCheckStore, fileQueryStore, fileRunStore, fileSubjectStore } from "@quorate/sdk/internal/node";
+import {
+  fileCheckStore,
+  fileQueryStore,
+  fileSubjectStore,
+  locateAccountFolder,
+  openFolderStore,
+  toJobStores,
+} from "@quorate/sdk/internal/node";
 import { rowsToTasks } from "@quorate/sdk/internal/tasks";
 import { isLeaving, openDatabase } from "@quorate/service/internal";
 import { startLimitedNode, testHash } from "@quorate/testkit";
@@ -31,7 +38,7 @@ import { readDirectory, readMembership } from "../../../packages/cli/src/directo
 import { type Context, createContext } from "../../../packages/cli/src/framework/context.ts";
 import { readLatest } from "../../../packages/cli/src/job/map/latest-map.ts";
 import { readMap, readTaskResults } from "../../../packages/cli/src/job/map/map-folder.ts";
-import { jobStore } from "../../../packages/cli/src/job/store/job-stores.ts";
+import { migrateJobs } from "../../../packages/cli/src/job/store/migrate-jobs.ts";
 import { addKeys, describeKeys, readCeremony } from "../../../packages/cli/src/network/ceremony.ts";
 import { openDeployments } from "../../../packages/cli/src/network/deployments.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
@@ -56,6 +63,21 @@ function openHome(folder: string, name: string): Context {
     output,
     new AbortController().signal,
   );
+}
+
+/** Migrates the selected account's jobs as a command does. Their chain is gone, so its first block is made up. */
+async function migrate(context: Context) {
+  const { network } = context.network();
+  const reader = { chainId: network.chainId, market: network.market, public: { getBlock: async () => ({ hash: testHash(1) }) } as never };
+  const folder = await locateAccountFolder(join(context.home, "sdk"), reader, {
+    ...network,
+    account: context.address(),
+  });
+
+  const signature = async () => new Uint8Array(32);
+  const store = openFolderStore(folder, { protection: "signature", signature, isCommandLine: true });
+  await migrateJobs(context, folder, store, { unlocks: true });
+  return toJobStores(store);
 }
 
 async function runJson(args: readonly string[]): Promise<unknown> {
@@ -137,17 +159,17 @@ for (const [release, name, jobCount, runCount] of [
 ] as const)
   test(`${join(release, name)} keeps every job's keys and every run`, async (t) => {
     const context = openHome(unpackForTest(t, release, name), name);
-    const store = jobStore(context);
-
     const jobIds = globSync("jobs/*.json", { cwd: context.home }).map((file) => basename(file, ".json") as Hex);
     assert.equal(jobIds.length, jobCount);
+
+    const { keyStore: store, runStore } = await migrate(context);
     for (const jobId of jobIds) {
       const { request, packageKey } = (await store.get(jobId)) ?? assert.fail(jobId);
       assert.equal(jobIdOf(request, context.network().network), jobId);
       assert.match(packageKey, /^0x[0-9a-f]{64}$/);
     }
 
-    const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
+    const runs = await listRuns(runStore);
     assert.equal(runs.filter(({ attempts }) => jobIds.includes(attempts[0]?.jobId as Hex)).length, runCount);
   });
 
@@ -222,8 +244,9 @@ describe("what release 9c138307 stored", () => {
       const context = openHome(folder, name);
       const { jobs, runs, queries, checks } = deserialize(readFileSync(join(folder, `expected/${name}-records.v8`)));
 
-      assert.partialDeepStrictEqual(await jobStore(context).list(), jobs);
-      assert.partialDeepStrictEqual(await listRuns(fileRunStore({ directory: join(context.home, "workflows") })), runs);
+      const { keyStore, runStore } = await migrate(context);
+      assert.partialDeepStrictEqual(await keyStore.list(), jobs);
+      assert.partialDeepStrictEqual(await listRuns(runStore), runs);
 
       const directory = queryFolder(context);
       const secrets = await getFileSecrets(context);

@@ -41,7 +41,7 @@ function mockWindows(t: TestContext): string {
 
 test("job records are saved and read", async (t) => {
   const folder = mockWindows(t);
-  const files = sealedFiles({ directory: folder, what: "job" });
+  const files = sealedFiles({ directory: folder, what: "job", key: async () => new Uint8Array(32) });
   await files.put(testHash(1), '{"version":1}');
   assert.equal(await files.get(testHash(1)), '{"version":1}');
 });

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { markSignaturesPrivate } from "@quorate/core/internal";
 import { type ConnectOptions, connect } from "@quorate/sdk";
 import { fixDraw } from "@quorate/sdk/internal/draws";
+import { encodeJobRecord } from "@quorate/sdk/internal/steps";
 import type { RunOptions } from "@quorate/sdk/jobs";
 import { assertCode, startTcpLink } from "@quorate/testkit";
 import { type LocalAccount, privateKeyToAccount, toAccount } from "viem/accounts";
@@ -165,12 +167,13 @@ describe("replicas on PostgreSQL", () => {
 
   it("encrypt a plain folder as it moves, once nobody works in it", async (t) => {
     const [url, directory] = [await newDatabase(), newFolder()];
-    const onFiles = await open({ directory, wallet: toAccount(wallet) });
+    const onFiles = await open({ directory });
     const move = () => open({ directory, wallet: toAccount(wallet), passphrase: "new", store: openStore(t, url) });
     const confirm = () => assertCode(move(), "RUN_LOCKED").then(() => false);
     await assertCode(onFiles.runJob(job, { confirm }), "RUN_DECLINED");
 
     const [record = assert.fail()] = await onFiles.client.requester.listJobs();
+    writeFileSync(join(onFiles.directory, "jobs", `${record.jobId}.json`), encodeJobRecord(record));
     assert.deepEqual(await (await move()).client.requester.listJobs(), [record]);
     assert.ok(!(await dump(url)).includes(record.packageKey.slice(2)));
   });

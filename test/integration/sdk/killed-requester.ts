@@ -9,6 +9,8 @@ import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts
 import { collect, connectChain, jobOptions, requesterOf, smallPackage } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
+const key = async (): Promise<Uint8Array> => new Uint8Array(32);
+
 const [rpcUrl, market, token, directory] = process.argv.slice(2) as [string, Address, Address, string];
 const chain = connectChain(rpcUrl, market, token);
 const relays = memoryRelays(chain.domain);
@@ -17,7 +19,7 @@ const requester = requesterOf(
   chain,
   relays,
   providers.map(({ address }) => address),
-  { keyStore: fileKeyStore({ directory }) },
+  { keyStore: fileKeyStore({ directory, key }) },
 );
 const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
 for (const provider of providers) await provider.offer(job);

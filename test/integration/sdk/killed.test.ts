@@ -13,6 +13,8 @@ import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts
 import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain, temporaryFolder } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
+const key = async (): Promise<Uint8Array> => new Uint8Array(32);
+
 const FUNDS = 1_000_000_000n;
 
 describe("a requester that dies while it opens a job pays once", { timeout: 120_000 }, () => {
@@ -66,7 +68,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
   }
 
   async function escrowIn(directory: string, jobId: Hex): Promise<bigint> {
-    const record = await fileKeyStore({ directory }).get(jobId);
+    const record = await fileKeyStore({ directory, key }).get(jobId);
     assert.ok(record?.selection);
     return escrowOf(termsOf(record.request, record.selection.spares, record.selection.offers));
   }
@@ -75,7 +77,9 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     const { jobId, directory, balance } = await killAtBroadcast(t);
     await chain.test.mine({ blocks: 1 });
     await chain.test.setAutomine(true);
-    const requester = requesterOf(chain, memoryRelays(chain.domain), [], { keyStore: fileKeyStore({ directory }) });
+    const requester = requesterOf(chain, memoryRelays(chain.domain), [], {
+      keyStore: fileKeyStore({ directory, key }),
+    });
     const opened = await requester.openJob(jobId);
     const escrow = await escrowIn(directory, jobId);
     assert.equal(opened.resumed, true);
@@ -87,14 +91,16 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
 
   test("when it is still pending, the same transaction is waited for", async (t) => {
     const { jobId, directory, balance } = await killAtBroadcast(t);
-    const requester = requesterOf(chain, memoryRelays(chain.domain), [], { keyStore: fileKeyStore({ directory }) });
+    const requester = requesterOf(chain, memoryRelays(chain.domain), [], {
+      keyStore: fileKeyStore({ directory, key }),
+    });
     assert.equal((await requester.resume(jobId)).stage, "opening");
     const opening = requester.openJob(jobId);
     await chain.test.mine({ blocks: 1 });
     const opened = await opening;
     await chain.test.setAutomine(true);
     assert.equal(opened.resumed, true);
-    const stored = await fileKeyStore({ directory }).get(jobId);
+    const stored = await fileKeyStore({ directory, key }).get(jobId);
     assert.deepEqual(
       stored?.transactions.map(({ hash }) => hash),
       [opened.hash],
@@ -113,7 +119,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
       }
       return await send(args);
     });
-    const keyStore = fileKeyStore({ directory });
+    const keyStore = fileKeyStore({ directory, key });
     const opened = await requesterOf(chain, memoryRelays(chain.domain), [], { keyStore, client }).openJob(jobId);
     assert.equal(opened.resumed, true);
     assert.deepEqual(
@@ -157,7 +163,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
   }> {
     const relays = memoryRelays(chain.domain);
     const providers = await scriptedProviders(chain, relays, [5, 6, 7]);
-    const keyStore = fileKeyStore({ directory: await temporaryFolder(t) });
+    const keyStore = fileKeyStore({ directory: await temporaryFolder(t), key });
     const options = [providers.map(({ address }) => address), { keyStore }] as const;
     const requester = requesterOf(chain, relays, ...options);
     const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, { calloutBps: 1 }) });

@@ -1,12 +1,13 @@
 import { type CheckHooks, createNetworkClients, type JobSettings, type NetworkClients } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
+import { memoryRunStore } from "@quorate/sdk/internal/jobs";
 import type { Token } from "@quorate/sdk/internal/node";
 import { bindConnection } from "@quorate/sdk/internal/node";
+import { memoryKeyStore } from "@quorate/sdk/internal/steps";
 import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
-import { jobStore } from "../job/store/job-stores.ts";
+import { openJobStores } from "../job/store/job-stores.ts";
 import { openQueryStores, type QueryStores } from "../query/query-stores.ts";
-import { getRunStore } from "../state/run-store.ts";
 
 /** What a command adds to the state folder's settings. */
 type CommandSettings = {
@@ -27,9 +28,12 @@ export async function openCommandConnection(
   const market = await openMarket(context, jobs !== undefined);
   const clients = withMarket(signing, market);
 
+  // A query's command uses no job, so it migrates none.
+  const jobStores =
+    jobs === undefined ? { keyStore: memoryKeyStore(), runStore: memoryRunStore() } : await openJobStores(context);
   const stores = {
     directory: home,
-    jobs: { keyStore: jobStore(context), runStore: getRunStore(home), sending },
+    jobs: { ...jobStores, sending },
     queries: queries ?? (await openQueryStores(context)),
   };
   return bindConnection({

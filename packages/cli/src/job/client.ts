@@ -2,9 +2,8 @@ import type { Hex } from "@quorate/core/internal";
 import { openJobClient, waitForEvidence } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
 import { openTrackRecordFile } from "@quorate/sdk/internal/node";
-import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/internal/steps";
+import { deriveRequesterSecrets, type PublishVia, type Requester } from "@quorate/sdk/internal/steps";
 import type { JobClient } from "@quorate/sdk/jobs";
-import { fileRunStore } from "@quorate/sdk/node";
 import { readExternalAccount } from "../account/external-accounts.ts";
 import { openCommandConnection, withMarket } from "../chain/command-connection.ts";
 import type { Token } from "../chain/token.ts";
@@ -14,11 +13,10 @@ import type { Context } from "../framework/context.ts";
 import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
-import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
-import { encryptPlaintextJobs } from "./store/encrypt-plaintext-jobs.ts";
-import { jobStore, openSdkJobStore, requireKeyName } from "./store/job-stores.ts";
-import { findSdkFolder, hasSavedJob, readSavedJob } from "./store/saved-jobs.ts";
+import { requireKeyName } from "./store/account-store.ts";
+import { openJobStores, openStoresOfJob, openStoresToWatch } from "./store/job-stores.ts";
+import { hasSavedJob, readSavedJob } from "./store/saved-jobs.ts";
 
 /** What a command needs from its client. */
 export type ClientNeeds = {
@@ -67,7 +65,6 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   const watched = watches && (await readSavedJob(home, watches));
 
   const stores = await openStores(context, options);
-  if (signs) await encryptPlaintextJobs(context);
   // A job that the same key requested on another machine opens here too, if its keys can be derived again.
   const canDerive = await shouldDeriveSecrets(context, options);
 
@@ -91,7 +88,6 @@ export async function connectForJobs(
 ): ReturnType<typeof openCommandConnection> {
   const clients = await context.signingClients();
   requireRelays(context);
-  await encryptPlaintextJobs(context);
 
   waitBeforeEnd(context.signal, waitForEvidence);
   const jobs = { ...getRunners(context), trackRecords: openTrackRecords(context, clients.jobs), ...(via && { via }) };
@@ -111,16 +107,16 @@ function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {
   };
 }
 
-/** A job from the SDK stays in its own stores, so that a command and a backend see each other's progress and locks. */
+/** A job stays in its own stores, so that a command and a backend see each other's progress and locks. */
 async function openStores(
   context: Context,
-  { watches, opens, continues }: ClientNeeds,
+  { signs, watches, opens, continues }: ClientNeeds,
 ): Promise<Pick<JobClient, "keyStore" | "runStore">> {
   const jobId = watches ?? opens ?? continues;
-  const folder = jobId && findSdkFolder(context.home, jobId);
-  const runStore = folder === undefined ? getRunStore(context.home) : fileRunStore({ directory: folder.runs });
+  if (jobId === undefined) return await openJobStores(context);
 
-  if (watches !== undefined) return { runStore, keyStore: memoryKeyStore() };
-  if (jobId === undefined || folder === undefined) return { runStore, keyStore: jobStore(context) };
-  return { runStore, keyStore: await openSdkJobStore(context, folder, jobId) };
+  const saved = watches === undefined ? await openStoresOfJob(context, jobId) : undefined;
+  return (
+    saved ?? (signs && watches === undefined ? await openJobStores(context) : openStoresToWatch(context.home, jobId))
+  );
 }

@@ -6,9 +6,9 @@ import { formatUnits } from "viem";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
+import { openRunStore } from "../job/store/job-stores.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { runWithPinnedNode } from "../package/preview.ts";
-import { getRunStore } from "../state/run-store.ts";
 import { requireJobOrders } from "./job-orders.ts";
 import { findOrder, formatTime, printOrder, readOrder, STATUS_TEXTS } from "./show.ts";
 import { getOrderSigner } from "./signer.ts";
@@ -32,7 +32,7 @@ export async function keep(
       relays: getRelayClient(context),
       provider,
       run: (pkg, options) => runWithPinnedNode(pkg, options?.signal ?? signal),
-      programStore: getRunStore(context.home),
+      programStore: await openRunStore(context),
       readInstalledFile,
       logger,
     },

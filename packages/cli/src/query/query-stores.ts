@@ -1,51 +1,40 @@
-// Where the selected key's queries are: in the command line's own folder, and in those of the SDK's `connect`.
+// Where the selected key's queries are: in the command line's own folder, and in the stores of the SDK's `connect`.
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex } from "@quorate/core/internal";
 import type { LifecycleClient } from "@quorate/sdk/internal/checks";
 import {
   type AccountFolder,
-  type FileQueryStoreOptions,
   fileCheckStore,
   fileQueryStore,
-  fileRunStore,
-  getQueryProtection,
+  isMoved,
   listAccountFolders,
-  toSendingStore,
-  toStoreKey,
+  toQueryStores,
+  upgradeFolder,
 } from "@quorate/sdk/internal/node";
-import { deriveRequesterSecrets } from "@quorate/sdk/steps";
-import { isAddressEqual } from "viem";
-import { type Context, getPassphrase } from "../framework/context.ts";
+import { isAddressEqual, zeroHash } from "viem";
+import type { Context } from "../framework/context.ts";
 import { matchId } from "../input/ids.ts";
-import { getPrivateSigner } from "../signer/private-signer.ts";
+import { openLikeRecord } from "../job/store/account-store.ts";
 import { getFileSecrets, queryFolder } from "./queries.ts";
 
 export type QueryStores = Pick<LifecycleClient, "queryStore" | "checkStore" | "sending">;
 
-/** Opens the command line's stores, or those in a folder of the SDK, with that folder's encryption and locks. */
+/** Opens the command line's stores, or a connection's, with its encryption and locks. */
 export async function openQueryStores(context: Context, folder?: AccountFolder): Promise<QueryStores> {
-  const secrets = await (folder === undefined ? getFileSecrets(context) : getSdkSecrets(context, folder));
-  const locks = folder && toSendingStore(fileRunStore({ directory: folder.runs }));
-  return {
-    queryStore: fileQueryStore({ directory: getDirectory(context, folder), ...secrets }),
-    checkStore: fileCheckStore({ directory: join(folder?.path ?? queryFolder(context), "checks"), ...secrets }),
-    sending: (send, queryId, signal) => context.sending(() => locks?.alone(queryId, send, signal) ?? send()),
-  };
-}
+  if (folder === undefined) {
+    const [directory, secrets] = [queryFolder(context), await getFileSecrets(context)];
+    return {
+      queryStore: fileQueryStore({ directory, ...secrets }),
+      checkStore: fileCheckStore({ directory: join(directory, "checks"), ...secrets }),
+      sending: (send) => context.sending(send),
+    };
+  }
 
-async function getSdkSecrets(
-  context: Context,
-  folder: AccountFolder,
-): Promise<Omit<FileQueryStoreOptions, "directory">> {
-  const protection = await getQueryProtection(folder);
-  if (protection === "none") return {};
-  if (protection === "passphrase")
-    return { passphrase: await getPassphrase(context, "Passphrase given to connect(): ") };
-
-  await getPrivateSigner(context, "open the query with the SDK");
-  const [secret] = await deriveRequesterSecrets(await context.signer());
-  return { key: toStoreKey(secret) };
+  await upgradeFolder(folder);
+  const [first = zeroHash] = listQueryIds(getDirectory(context, folder));
+  const { sending, ...stores } = toQueryStores(await openLikeRecord(context, folder, "queries", first));
+  return { ...stores, sending: (send, queryId, signal) => context.sending(() => sending(send, queryId, signal)) };
 }
 
 /** The SDK's folders with queries of the selected key and network, or only with this one. */
@@ -60,7 +49,9 @@ export function listSdkFolders(context: Context, queryId?: Hex): readonly Accoun
   };
   const hasQuery = (folder: AccountFolder): boolean =>
     listQueryIds(getDirectory(context, folder)).some((id) => queryId === undefined || id === queryId);
-  return listAccountFolders(context.home).filter(isSelected).filter(hasQuery);
+  return listAccountFolders(context.home).filter(
+    (folder) => isSelected(folder) && !isMoved(folder) && hasQuery(folder),
+  );
 }
 
 function getDirectory(context: Context, folder: AccountFolder | undefined): string {

@@ -53,7 +53,7 @@ test("a wait ends with STATE_BUSY after the timeout, or when aborted", async () 
 
 test("runs nothing if the lock can't be created", async () => {
   const other = mkdtempSync(join(home, "other-"));
-  mkdirSync(join(other, "sending.lock"));
+  mkdirSync(join(other, "commands.lock"));
   const options = { signal: never, onWait: () => assert.fail("nobody holds it") };
   await assertCode(
     withStateLock(other, options, async () => assert.fail("runs without a lock")),

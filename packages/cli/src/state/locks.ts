@@ -1,10 +1,18 @@
 import { createHash } from "node:crypto";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, rmSync, statSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { getChainTimeouts } from "@quorate/chain/internal";
 import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core/internal";
 import { type FileLock, lockFile } from "@quorate/service/internal";
+import type { Output } from "../output/output.ts";
 import type { Network } from "./config.ts";
+
+type LockOptions = { readonly signal: AbortSignal; readonly onWait: () => void; readonly timeoutMs?: number };
+
+type LockContext = { readonly home: string; readonly signal: AbortSignal; readonly output: Pick<Output, "step"> };
+
+const EARLIER_LOCK = "sending";
 
 /** The least time that a command waits for another one in the same state folder. */
 const TIMEOUT_MS = 300_000;
@@ -27,11 +35,49 @@ export function getLockTimeoutMs(networks: readonly Pick<Network, "chainId" | "c
  * @throws FatalError `FILE_UNUSABLE` if the folder isn't writable; RetryableError `STATE_BUSY` on timeout; the signal's
  *   reason
  */
-export async function withStateLock<T>(
-  home: string,
-  options: { readonly signal: AbortSignal; readonly onWait: () => void; readonly timeoutMs?: number },
-  body: () => Promise<T>,
-): Promise<T> {
+export async function withStateLock<T>(home: string, options: LockOptions, body: () => Promise<T>): Promise<T> {
+  const lock = await takeLock(home, "commands", options);
+  try {
+    return await body();
+  } finally {
+    lock.close();
+  }
+}
+
+/** Keeps other commands from migrating the state folder at the same time. */
+export async function withMigrationLock(context: LockContext, body: () => Promise<void>): Promise<void> {
+  const lock = await takeLock(context.home, "migration", toOptions(context));
+  await body().finally(() => lock.close());
+}
+
+/**
+ * Keeps release 0.6.0 and earlier ones from sending, even in a running process: they don't see today's runs, and would pay
+ * for them again. They lock a file before each payment, and can't once it's a directory.
+ */
+export async function lockOutEarlierReleases(context: LockContext): Promise<void> {
+  const path = join(context.home, `${EARLIER_LOCK}.os.lock`);
+  const isLockedOut = (): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isLockedOut()) return;
+
+  await withMigrationLock(context, async () => {
+    while (!isLockedOut()) {
+      // A payment that's under way ends first.
+      const lock = await takeLock(context.home, EARLIER_LOCK, toOptions(context));
+      // Windows can't delete a held file, and `close` leaves it where there's no flock program.
+      if (process.platform !== "win32") rmSync(path, { force: true });
+      lock.close({ remove: true });
+      await mkdir(path).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== "EEXIST") throw error;
+      });
+    }
+  });
+}
+
+function toOptions({ signal, output }: LockContext): LockOptions {
+  return { signal, onWait: () => output.step("waiting for another command in this state folder") };
+}
+
+async function takeLock(home: string, name: string, options: LockOptions): Promise<FileLock> {
   const { signal, onWait, timeoutMs = TIMEOUT_MS } = options;
   mkdirSync(home, { recursive: true, mode: 0o700 });
   const deadline = performance.now() + timeoutMs;
@@ -39,7 +85,7 @@ export async function withStateLock<T>(
 
   const tryLock = (): FileLock | undefined => {
     try {
-      return lockFile(join(home, "sending"));
+      return lockFile(join(home, name));
     } catch (error) {
       if (isQuorateError(error, "LOCK_UNAVAILABLE")) throw error;
       if (!isQuorateError(error, "ALREADY_RUNNING")) {
@@ -65,12 +111,7 @@ export async function withStateLock<T>(
     return undefined;
   };
 
-  const lock = await waitForLock(tryLock, POLL_INTERVAL_MS, signal);
-  try {
-    return await body();
-  } finally {
-    lock.close();
-  }
+  return await waitForLock(tryLock, POLL_INTERVAL_MS, signal);
 }
 
 /**

@@ -10,7 +10,7 @@ import { signBlindly } from "@quorate/sdk/internal/checks";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
 import { createLogger, keyAccountFrom, runService } from "@quorate/service/internal";
-import { createPublicClient, http, type PublicClient } from "viem";
+import { createPublicClient, http, keccak256, type PublicClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
 import type { ApplicantCommand, ApplicantConfig, ApplicantEvent, KnownProvider } from "./messages.ts";
 
@@ -32,7 +32,7 @@ async function clientAt({ provider, url }: KnownProvider): Promise<{ client: Sub
     secret,
     provider,
     providerUrl: url,
-    store: fileSubjectStore({ directory: join(config.home, "subject") }),
+    store: fileSubjectStore({ directory: join(config.home, "subject"), key: keccak256(secret, "bytes") }),
     verifiers: config.verifiers as Parameters<typeof createSubject>[0]["verifiers"],
   });
   return { client, secret };

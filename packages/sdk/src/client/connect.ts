@@ -17,7 +17,7 @@ import { createJobCalls, type JobCalls } from "./jobs.ts";
 import { createLinkCalls, type LinkCalls } from "./links.ts";
 import { withRpcSignal } from "./rpc-signal.ts";
 import { createRunCalls, type RunCalls } from "./runs.ts";
-import { abortOnLostLock } from "./shared/lost-locks.ts";
+import { abortOnLostLock } from "./store/lost-locks.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls &

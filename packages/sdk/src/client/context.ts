@@ -12,13 +12,14 @@ import type { Paymaster } from "../chain/clients/market-client.ts";
 import { checkSchema, type Shape } from "../common/check-schema.ts";
 import type { JobSettings } from "../jobs/open-job-client.ts";
 import { createNetworkClients, type NetworkClients, withSigner } from "../market/directory/network-clients.ts";
-import type { CheckHooks } from "../queries/checks/types.ts";
+import type { CheckHooks, LifecycleClient } from "../queries/checks/types.ts";
 import { type Amount, loadToken, requireToken, type Token, toBaseUnits, withTokenFormat } from "./amounts.ts";
 import { getDefaultHome } from "./find-network.ts";
 import { findMarket, type Market } from "./market.ts";
 import { referenceRun, run } from "./runners.ts";
-import { isStore } from "./shared/section.ts";
-import { type AccountStores, openStores } from "./stores.ts";
+import { toJobStores, toQueryStores } from "./store/account-store.ts";
+import { openStore } from "./store/open-store.ts";
+import { isStore } from "./store/shared-section.ts";
 import { openTrackRecordFile } from "./track-record-file.ts";
 import type { Trust } from "./trust.ts";
 import { connectWallet, type Wallet } from "./wallet.ts";
@@ -56,7 +57,7 @@ export type ConnectOptions = {
   readonly store?: Store | undefined;
   /** The command line's state folder. Default: `QUORATE_HOME`, else `~/.quorate`. */
   readonly home?: string | undefined;
-  /** Encrypts the stored keys. Default: they're encrypted under a signature of the wallet, if that's private. */
+  /** Encrypts the stored keys. Default: a signature of the wallet does. Required if its signatures vary or aren't private. */
   readonly passphrase?: string | undefined;
   /** Receives what you should know before paying, such as a file that isn't UTF-8. Default: `console.warn`. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -69,7 +70,11 @@ export type ConnectionContext = {
   readonly clients: NetworkClients;
   /** Undefined if neither the network nor the caller names one. */
   readonly token: Token | undefined;
-  readonly stores: AccountStores;
+  readonly stores: {
+    readonly directory: string;
+    readonly jobs: Pick<JobSettings, "keyStore" | "runStore" | "earlierSecrets" | "sending">;
+    readonly queries: Pick<LifecycleClient, "queryStore" | "checkStore" | "sending">;
+  };
   /** How programs run on this machine, and where the search for track records is saved. */
   readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "trackRecords" | "via" | "dailyJobBudget">;
   readonly checks?: CheckHooks | undefined;
@@ -120,7 +125,12 @@ export async function createConnectionContext(options: ConnectOptions): Promise<
   const dailyJobBudget = budget === undefined ? undefined : toBaseUnits(budget, "dailyJobBudget", requireToken(token));
 
   const storeOptions = { home: resolve(home), directory, store, passphrase, fromBlock: network.fromBlock, warn };
-  const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
+  const { sending, secrets, ...opened } = await openStore({ ...reader.jobs, wallet }, storeOptions);
+  const stores = {
+    directory: opened.directory,
+    jobs: { ...toJobStores(opened.store), earlierSecrets: secrets },
+    queries: toQueryStores(opened.store),
+  };
   const jobs = withTokenFormat(reader.jobs, token);
   const clients = withSigner({ ...reader, jobs }, { wallet, sending, paymaster, maxFeePerGas });
 

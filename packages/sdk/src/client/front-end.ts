@@ -3,7 +3,6 @@ import type { BatchOptions } from "../jobs/batch/types.ts";
 import type { BatchDraft, DrawDraft, JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
 import type { SeriesOptions, SeriesOutput } from "../jobs/series/run-series.ts";
 import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
-import type { LinkNotes } from "../links/link-notes.ts";
 import type { RunLinkOptions, RunLinkOutput } from "../links/types.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import type { BatchResult } from "./batch.ts";
@@ -29,8 +28,6 @@ export type FrontEnd = PrepareHooks & {
   readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob" | "isChanged">;
   /** The prompts of a link's draw. */
   readonly draw?: Pick<DrawDraft, "confirm" | "onProgress"> | undefined;
-  /** Where it keeps the notes of the request's link. */
-  readonly linkNotes?: LinkNotes | undefined;
 };
 
 /** A request that may come from a front end. */

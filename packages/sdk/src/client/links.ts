@@ -79,7 +79,7 @@ export function createLinkCalls(context: ConnectionContext, getClient: () => Job
         return { ...draft, callHash, warn: call.warn };
       };
 
-      const job = { link, shows, load, warn: call.warn, notes: frontEnd?.linkNotes };
+      const job = { link, shows, load, warn: call.warn };
       const output = await runLinkJob(call.client, job, { ...getRunDefaults(context), ...options });
       return withPlainJson({ ...output, warnings: call.warnings, tables });
     },

@@ -1,10 +1,10 @@
 import { FatalError } from "@quorate/core";
 import type { Membership } from "../market/directory/apply-news.ts";
 import { followMarket, type Market } from "../market/directory/follow-market.ts";
-import { openDirectoryStore } from "./directory-store.ts";
 import { findNetwork } from "./find-network.ts";
 import { findJoined } from "./joined-market.ts";
 import { joinByLink } from "./linked-market.ts";
+import { openDirectoryStore } from "./store/directory-store.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
 import { connectDirectory, type Wallet } from "./wallet.ts";
 

@@ -47,8 +47,6 @@ export type LinkJob = LinkChoice & {
   /** Its job is compared with the link before anything is locked or paid. */
   readonly load: (opened: OpenedLink, notes: LinkNotes) => Promise<JobDraft>;
   readonly warn: (message: string) => void;
-  /** Default: in the client's run store. */
-  readonly notes?: LinkNotes | undefined;
 };
 
 type LinkRun = {
@@ -105,11 +103,12 @@ export async function runLinkJob(client: JobClient, job: LinkJob, options: RunLi
 async function runLocked(
   client: JobClient,
   source: LinkSource,
-  { load, shows, warn, notes = openLinkNotes(client.runStore, source) }: LinkJob,
+  { load, shows, warn }: LinkJob,
   options: RunLinkOptions,
   { isOvertaken = false } = {},
 ): Promise<RunLinkOutput> {
   const { signal } = options;
+  const notes = openLinkNotes(client.runStore, source);
   const opened = await openLink(client, source, { signal });
   const draft = await load(opened, notes);
   const pkg = toPackage(draft.package);

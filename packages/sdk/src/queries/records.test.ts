@@ -47,13 +47,6 @@ async function folder(t: TestContext): Promise<string> {
 const stores: readonly [string, (t: TestContext) => Promise<[QueryStore, SubjectStore]>][] = [
   ["memory", async () => [memoryQueryStore(), memorySubjectStore()]],
   [
-    "files",
-    async (t) => {
-      const directory = await folder(t);
-      return [fileQueryStore({ directory }), fileSubjectStore({ directory })];
-    },
-  ],
-  [
     "encrypted files",
     async (t) => {
       const options = { directory: await folder(t), passphrase: "correct horse" };

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { syncDirectory } from "@quorate/core/internal/node";
 import { fileRunStore } from "./file-run-store.ts";
 import { toPassphrase } from "./passphrase.ts";
+import type { RunStore } from "./run-store.ts";
 import { type SealedRecords, type SealOptions, sealRecords } from "./sealed-records.ts";
 
 type SealedFilesOptions = Omit<SealOptions, "passphrase"> & {
@@ -10,28 +11,25 @@ type SealedFilesOptions = Omit<SealOptions, "passphrase"> & {
   readonly passphrase?: string | undefined;
 };
 
-/** Stores each record as a file with mode 0600. A crash leaves either the old record or the new one. */
+/** Stores each record as an encrypted file. A crash leaves either the old record or the new one. */
 export function sealedFiles({ directory, passphrase, ...options }: SealedFilesOptions): SealedRecords {
-  const files = fileRunStore({ directory });
-
-  const put = async (key: string, text: string): Promise<void> => {
-    await files.put(key, text);
-    // A permissive umask can't widen 0600, but an unusual file system can.
-    await chmod(join(directory, `${key}.json`), 0o600);
-  };
-  const remove = async (key: string): Promise<void> => {
-    await files.delete(key);
-    await syncDirectory(directory).catch(() => undefined);
-  };
   const secret = passphrase === undefined ? undefined : toPassphrase(passphrase);
-  return sealRecords({ ...files, put, delete: remove }, { ...options, passphrase: secret });
+  return sealRecords(privateFiles(directory), { ...options, passphrase: secret });
 }
 
-/** Whether any record is encrypted with a key, and not with a passphrase. */
-export async function needsKey(records: SealedRecords): Promise<boolean> {
-  for (const id of await records.ids()) {
-    const found = await records.peek(id);
-    if (found !== undefined && "kdf" in found && found.kdf === "key") return true;
-  }
-  return false;
+/** Files for keys: their mode is 0600, and a deleted one stays deleted after a power failure. */
+export function privateFiles(directory: string): RunStore {
+  const files = fileRunStore({ directory });
+  return {
+    ...files,
+    async put(key, text) {
+      await files.put(key, text);
+      // A permissive umask can't widen 0600, but an unusual file system can.
+      await chmod(join(directory, `${key}.json`), 0o600);
+    },
+    async delete(key) {
+      await files.delete(key);
+      await syncDirectory(directory).catch(() => undefined);
+    },
+  };
 }

@@ -13,7 +13,7 @@ export type RecordKey = Uint8Array | Awaited<ReturnType<typeof crypto.subtle.imp
 /** Derives a key from a passphrase, with scrypt at this cost and base64 salt. */
 export type Passphrase = { readonly isEmpty: boolean; stretch(n: number, salt: string): Promise<Uint8Array> };
 
-/** Options of {@link sealRecords}. With neither a key nor a passphrase, records are plain text. */
+/** Options of {@link sealRecords}. With neither a key nor a passphrase, it only opens and updates plain records. */
 export type SealOptions = {
   readonly passphrase?: Passphrase | undefined;
   /** Encrypts instead of the passphrase, and is called on demand. The passphrase still opens its own records. */
@@ -72,7 +72,7 @@ type Sealed = z.infer<typeof sealedSchema>;
  * Encrypts the records of a store's section.
  *
  * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase or key) or
- *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
+ *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`, `STORE_NEEDS_PASSPHRASE`.
  */
 export function sealRecords<Id extends string = Hex>(
   texts: Omit<Store, "lock">,
@@ -121,7 +121,14 @@ export function sealRecords<Id extends string = Hex>(
     async put(id, text, open = {}) {
       const name = toKey(id);
       const chosen = await chooseKey(JSON.parse(JSON.stringify(open)) as PlainHeader);
-      await texts.put(name, chosen === undefined ? text : await seal(text, name, ...chosen));
+      if (chosen !== undefined) return await texts.put(name, await seal(text, name, ...chosen));
+
+      const stored = await texts.get(name);
+      if (stored !== undefined && parse(stored) === undefined) return await texts.put(name, text);
+      throw new FatalError(
+        "STORE_NEEDS_PASSPHRASE",
+        `The keys of a new ${what} are never stored in the clear, so nothing was sent. Give the store a passphrase.`,
+      );
     },
 
     async get(id) {

@@ -24,8 +24,8 @@ import { readJsonFile } from "../../input/json-file.ts";
 import { parseTableOptions, type TableOptions } from "../../input/table-options.ts";
 import { parseSettings } from "../../package/load-package.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
-import { getRunStore } from "../../state/run-store.ts";
 import { requireWritableFile } from "../result/save-result.ts";
+import { openRunStore } from "../store/job-stores.ts";
 import { describeKeptUntil, describeRules, toRulesJson } from "./describe-link.ts";
 import { getLinkClient } from "./link-client.ts";
 import { getPrivateMappingPath } from "./link-folder.ts";
@@ -87,7 +87,7 @@ async function createLink(
   const rules = { program: subject, name, settings: withJobFileNames(program, typed), ...table };
   const links = await getLinkClient(context);
   const organizer = { requester: context.address(), app: await chooseApp(context, links) };
-  const client = { ...links, runStore: getRunStore(home) };
+  const client = { ...links, runStore: await openRunStore(context) };
   const announced = await announceLink(client, { ...rules, ...organizer }, { signal });
 
   if (hasPrivateFilters(table.mapping)) {

@@ -18,7 +18,6 @@ import { followRun, type RunCall } from "../run/run.ts";
 import { prepareRequest, type RunFlags } from "../run/run-loaded.ts";
 import { describeKeptUntil } from "./describe-link.ts";
 import { getLinkClient } from "./link-client.ts";
-import { getLinkNotes } from "./link-folder.ts";
 import { toLinkFlags } from "./link-options.ts";
 import { forgetUnpublished, noteUnpublished } from "./unpublished-jobs.ts";
 
@@ -31,7 +30,7 @@ export async function runLink(context: Context, argument: string, source: LinkSo
 
   const { quorate, request, explain, ...run } = await prepareRequest(context, job, options);
   const { program: _program, draw, ...terms } = request;
-  const frontEnd = { ...request.frontEnd, draw, linkNotes: getLinkNotes(home, opened.link) };
+  const frontEnd = { ...request.frontEnd, draw };
   const linked = { ...terms, link: encodeLinkFile(opened), shows: flags.show, frontEnd };
   const command = describeCommand(argument, flags);
 

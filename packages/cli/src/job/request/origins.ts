@@ -69,7 +69,7 @@ export async function fetchData(
   const origins = await fetchOrigins(recipes, {
     rpc: getOriginRpc(context, options),
     certify: async (jobId) =>
-      (await (await loadClient()).getRequester(context, { signs: false })).certify(jobId, { signal }),
+      (await (await loadClient()).getRequester(context, { signs: false, continues: jobId })).certify(jobId, { signal }),
     onWarning: (message) => context.output.warn(message),
     signal,
   });

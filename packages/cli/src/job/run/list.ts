@@ -1,12 +1,10 @@
 import type { Address, Hex } from "@quorate/core/internal";
 import { type AttemptOutcome, listRuns } from "@quorate/sdk/internal/jobs";
-import { listAccountFolders } from "@quorate/sdk/internal/node";
 import { fileRunStore } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatTable } from "../../output/output.ts";
-import { getRunStore } from "../../state/run-store.ts";
-import { type LockedJob, readSavedJobs, type SavedJob } from "../store/saved-jobs.ts";
+import { isFromSdk, type LockedJob, listPlaces, readSavedJobs, type SavedJob } from "../store/saved-jobs.ts";
 
 /** A job in the output of `job list --json`. */
 export type ListedJob = {
@@ -34,8 +32,8 @@ export async function listJobs(context: Context): Promise<void> {
   const { jobs: kept, locked, damaged } = await readSavedJobs(home);
   for (const { jobId, reason } of damaged) output.warn(`job ${jobId} cannot be read: ${reason}`);
 
-  const sdkStores = listAccountFolders(home).map((folder) => fileRunStore({ directory: folder.runs }));
-  const runs = (await Promise.all([getRunStore(home), ...sdkStores].map((store) => listRuns(store)))).flat();
+  const stores = listPlaces(home).map((place) => fileRunStore({ directory: place.runs }));
+  const runs = (await Promise.all(stores.map((store) => listRuns(store)))).flat();
   const attempts = new Map(
     runs.flatMap((run) =>
       run.attempts.map(({ jobId, end }, index) => [
@@ -54,14 +52,14 @@ export async function listJobs(context: Context): Promise<void> {
 
   const all: (LockedJob & Partial<SavedJob>)[] = [...kept, ...locked].sort((a, b) => a.createdAt - b.createdAt);
   const jobs = all.map((job): ListedJob => {
-    const { jobId, label, createdAt, token, sdkFolder } = job;
+    const { jobId, label, createdAt, token } = job;
     const { end, first } = attempts.get(jobId) ?? {};
     return {
       jobId,
       label,
       createdAt: new Date(createdAt).toISOString(),
       token,
-      source: sdkFolder && "sdk",
+      source: isFromSdk(job) ? "sdk" : undefined,
       stage: getSavedStage(job),
       ...stages?.get(jobId),
       ...(end && { stage: "settled", hasResult: end.outcome === "result", outcome: end.outcome }),

@@ -36,7 +36,7 @@ import { readInputs, saveInputs } from "../result/inputs.ts";
 import type { PackageSource } from "../result/print-result.ts";
 import { type CertifyOptions, certify, showResult } from "../result/result.ts";
 import { type OutOptions, requireDestination } from "../result/save-result.ts";
-import { findJobId, findSdkFolder, readSavedJob } from "../store/saved-jobs.ts";
+import { findJobId, isSdkJob, readSavedJob } from "../store/saved-jobs.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
 import { describeCost, describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
@@ -103,7 +103,7 @@ export async function fetchResult(
     deliverResult(() => showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)));
 
   // A backend may still come back for its result, and would pay again if its run were finished.
-  const finishesRun = findSdkFolder(context.home, jobId) === undefined;
+  const finishesRun = !(await isSdkJob(context.home, jobId));
   try {
     const onResult = finishesRun ? show : undefined;
     const result = await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult });

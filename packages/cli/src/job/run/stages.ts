@@ -66,8 +66,8 @@ export async function readTokens(context: Context, jobs: readonly JobSummary[]):
   return new Map(tokens.flat());
 }
 
-function isOnOtherMarket({ sdkFolder }: SavedJob, { chainId, market }: MarketClient): boolean {
-  return sdkFolder !== undefined && (sdkFolder.chainId !== chainId || !isAddressEqual(sdkFolder.market, market));
+function isOnOtherMarket({ folder }: SavedJob, { chainId, market }: MarketClient): boolean {
+  return folder !== undefined && (folder.chainId !== chainId || !isAddressEqual(folder.market, market));
 }
 
 function createListClient(context: Context): MarketClient {

@@ -1,50 +1,79 @@
-import { join } from "node:path";
-import { type Address, FatalError, type Hex } from "@quorate/core/internal";
+// Gives a command the stores of its account, or of the job that it works on.
+import type { Address, Hex } from "@quorate/core/internal";
+import { type JobClient, memoryRunStore, type RunStore } from "@quorate/sdk/internal/jobs";
 import {
   type AccountFolder,
-  type FileKeyStore,
-  fileKeyStore,
-  getJobProtection,
-  toStoreKey,
+  type AccountStore,
+  getDefaultRoot,
+  locateAccountFolder,
+  toJobStores,
+  upgradeFolder,
 } from "@quorate/sdk/internal/node";
-import { deriveRequesterSecrets } from "@quorate/sdk/steps";
-import { findKey } from "../../account/key-files.ts";
-import { type Context, getPassphrase } from "../../framework/context.ts";
-import { getPrivateSigner } from "../../signer/private-signer.ts";
+import { memoryKeyStore, type RequesterKeyStore } from "@quorate/sdk/internal/steps";
+import { fileRunStore } from "@quorate/sdk/node";
+import type { Context } from "../../framework/context.ts";
+import { openAccountStore, openLikeRecord } from "./account-store.ts";
+import { migrateJobs, openUnmigratedJobs } from "./migrate-jobs.ts";
+import { findJobFile, readSavedJob } from "./saved-jobs.ts";
 
-/** The purpose passed to `KeyAccount.deriveSecret` for the secret that encrypts job files. */
-const JOB_FILES = "job-files";
+type JobStores = Pick<JobClient, "keyStore" | "runStore">;
 
-/** The store for jobs' keys and progress, encrypted with a secret derived from the requester's key. */
-export function jobStore(context: Pick<Context, "home" | "storageKey">): FileKeyStore {
-  return fileKeyStore({
-    directory: join(context.home, "jobs"),
-    key: async (requester) =>
-      (await context.storageKey(requireKeyName(context.home, requester))).deriveSecret(JOB_FILES),
+/** The stores of an account on the selected network. Default: the selected account. */
+export async function openJobStores(context: Context, account: Address = context.address()): Promise<JobStores> {
+  const { folder, store } = await openMigrated(context, account, { unlocks: true });
+  return withOtherJobs(context, folder, store);
+}
+
+/** The selected account's run store, for a command that asks for no passphrase. */
+export async function openRunStore(context: Context): Promise<RunStore> {
+  return (await openMigrated(context, context.address(), { unlocks: false })).store.runs;
+}
+
+/** The stores that have a job. Undefined if it wasn't requested from this state folder. */
+export async function openStoresOfJob(context: Context, jobId: Hex): Promise<JobStores | undefined> {
+  const file = findJobFile(context.home, jobId);
+  if (file === undefined) return undefined;
+
+  const { folder } = file;
+  if (folder === undefined) return await openJobStores(context, (await readSavedJob(context.home, jobId))?.requester);
+
+  await upgradeFolder(folder);
+  return withOtherJobs(context, folder, await openLikeRecord(context, folder, "jobs", jobId));
+}
+
+/** A job's run without its keys, which needs neither an account nor a passphrase. */
+export function openStoresToWatch(home: string, jobId: Hex): JobStores {
+  const file = findJobFile(home, jobId);
+  const runStore = file === undefined ? memoryRunStore() : fileRunStore({ directory: file.runs });
+  return { keyStore: memoryKeyStore(), runStore };
+}
+
+async function openMigrated(
+  context: Context,
+  account: Address,
+  options: { readonly unlocks: boolean },
+): Promise<{ readonly folder: AccountFolder; readonly store: AccountStore }> {
+  const { fromBlock } = context.network().network;
+  const folder = await locateAccountFolder(getDefaultRoot(context.home), await context.reader(), {
+    account,
+    fromBlock,
   });
+
+  const store = openAccountStore(context, folder);
+  await migrateJobs(context, folder, store, options);
+  return { folder, store };
 }
 
-/** Opens the store of a job from the SDK. It keeps its encryption, so that `connect` can read what a command adds. */
-export async function openSdkJobStore(context: Context, folder: AccountFolder, jobId: Hex): Promise<FileKeyStore> {
-  const { jobs: directory, chainId, market, account } = folder;
-  const protection = await getJobProtection(folder, jobId);
-  if (protection === "none") return fileKeyStore({ directory });
-  if (protection === "passphrase")
-    return fileKeyStore({ directory, passphrase: await getPassphrase(context, "Passphrase given to connect(): ") });
+/** A batch or an origin may name another account's job, and a job that can't be unlocked never migrates. */
+function withOtherJobs(context: Context, own: AccountFolder, store: AccountStore): JobStores {
+  const { keyStore, runStore } = toJobStores(store);
 
-  const name = requireKeyName(context.home, account);
-  await getPrivateSigner(context, "open the job with the SDK", name);
-  const [secret] = await deriveRequesterSecrets({ ...(await context.signer(name)), chainId, market });
-  return fileKeyStore({ directory, key: async () => toStoreKey(secret) });
-}
-
-/** The key file of an account that requested a job. */
-export function requireKeyName(home: string, requester: Address): string {
-  const name = findKey(home, requester);
-  if (name !== undefined) return name;
-  throw new FatalError(
-    "JOB_KEY_MISSING",
-    `The job was requested by ${requester}, and only that account's key can decrypt its file. ` +
-      "This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.",
-  );
+  const locate = (jobId: Hex): RequesterKeyStore => {
+    const file = findJobFile(context.home, jobId, own);
+    if (file === undefined || file.folder?.path === own.path) return keyStore;
+    if (file.folder === undefined) return openUnmigratedJobs(context);
+    return toJobStores(openAccountStore(context, file.folder)).keyStore;
+  };
+  const get: RequesterKeyStore["get"] = (jobId) => locate(jobId).get(jobId);
+  return { runStore, keyStore: { ...keyStore, get, put: (record) => locate(record.jobId).put(record) } };
 }

@@ -1,11 +1,17 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
-import { type AccountFolder, fileKeyStore, type JobSummary, listAccountFolders } from "@quorate/sdk/internal/node";
+import {
+  type AccountFolder,
+  fileKeyStore,
+  isMoved,
+  type JobSummary,
+  listAccountFolders,
+} from "@quorate/sdk/internal/node";
 import { matchId } from "../../input/ids.ts";
 
-/** A job in the state folder. It has an `sdkFolder` if it was requested through `connect`. */
-export type SavedJob = JobSummary & { readonly sdkFolder?: AccountFolder | undefined };
+/** A job in the state folder. It has no `folder` until it's migrated. */
+export type SavedJob = JobSummary & { readonly folder?: AccountFolder | undefined };
 
 export type SavedJobs = {
   /** Oldest first. */
@@ -17,69 +23,83 @@ export type SavedJobs = {
 };
 
 /** `createdAt` is when its file last changed. */
-export type LockedJob = Pick<SavedJob, "jobId" | "sdkFolder" | "createdAt">;
+export type LockedJob = Pick<SavedJob, "jobId" | "folder" | "createdAt">;
 
-type JobFile = { readonly jobId: Hex; readonly sdkFolder: AccountFolder | undefined };
+/** The directories of jobs' keys and of their runs. */
+type Place = Pick<AccountFolder, "jobs" | "runs"> & { readonly folder?: AccountFolder };
 
-/** Lists a state folder's jobs, including the SDK's. One damaged file doesn't hide the others. */
+/** Lists a state folder's jobs. One damaged file doesn't hide the others. */
 export async function readSavedJobs(home: string): Promise<SavedJobs> {
   const jobs: SavedJob[] = [];
   const locked: LockedJob[] = [];
   const damaged: { jobId: Hex; reason: string }[] = [];
-  for (const file of listJobFiles(home)) {
+
+  for (const [jobId, place] of listJobFiles(home)) {
     try {
-      const job = await readSummary(home, file);
+      const job = await readSummary(place, jobId);
+      if (place.folder !== undefined && job?.source !== "cli" && isMoved(place.folder)) continue;
       if (job !== undefined) jobs.push(job);
-      else if (file.sdkFolder !== undefined) locked.push(toLockedJob(file.jobId, file.sdkFolder));
+      else locked.push({ jobId, folder: place.folder, createdAt: statSync(toPath(place, jobId)).mtimeMs });
     } catch (error) {
-      damaged.push({ jobId: file.jobId, reason: error instanceof Error ? error.message : String(error) });
+      damaged.push({ jobId, reason: error instanceof Error ? error.message : String(error) });
     }
   }
   return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), locked, damaged };
 }
 
 /** Reads what a state folder stores about a job, as far as that needs no key or passphrase. */
-export function readSavedJob(home: string, jobId: Hex): Promise<SavedJob | undefined> {
-  return readSummary(home, { jobId, sdkFolder: findSdkFolder(home, jobId) });
+export async function readSavedJob(home: string, jobId: Hex): Promise<SavedJob | undefined> {
+  const place = findJobFile(home, jobId);
+  return place && (await readSummary(place, jobId));
+}
+
+/** Whether a job in the state folder was requested through `connect`. */
+export function isFromSdk({ folder, source }: Pick<SavedJob, "folder" | "source">): boolean {
+  return folder !== undefined && source !== "cli";
+}
+
+/** Like {@link isFromSdk}, by ID. A job without a summary is under a connection's passphrase. */
+export async function isSdkJob(home: string, jobId: Hex): Promise<boolean> {
+  const place = findJobFile(home, jobId);
+  return place !== undefined && isFromSdk((await readSummary(place, jobId)) ?? place);
 }
 
 /** Whether a state folder has a job's keys. */
 export function hasSavedJob(home: string, jobId: Hex): boolean {
-  return hasFile(join(home, "jobs"), jobId) || findSdkFolder(home, jobId) !== undefined;
+  return findJobFile(home, jobId) !== undefined;
 }
 
-/** The folder where `connect` keeps a job. Undefined for the command line's own jobs. */
-export function findSdkFolder(home: string, jobId: Hex): AccountFolder | undefined {
-  if (hasFile(join(home, "jobs"), jobId)) return undefined;
-  return listAccountFolders(home).find(({ jobs }) => hasFile(jobs, jobId));
+/** Where a job is. An unmigrated file comes first, since its run may not have moved yet, unless it's in `preferred`. */
+export function findJobFile(home: string, jobId: Hex, preferred?: AccountFolder): Place | undefined {
+  const hasJob = (place: Place): boolean => existsSync(toPath(place, jobId));
+  return preferred !== undefined && hasJob(preferred) ? toPlace(preferred) : listPlaces(home).find(hasJob);
 }
 
-function toLockedJob(jobId: Hex, sdkFolder: AccountFolder): LockedJob {
-  return { jobId, sdkFolder, createdAt: statSync(join(sdkFolder.jobs, `${jobId}.json`)).mtimeMs };
+/** Everywhere that a state folder has jobs. */
+export function listPlaces(home: string): readonly Place[] {
+  return [{ jobs: join(home, "jobs"), runs: join(home, "workflows") }, ...listAccountFolders(home).map(toPlace)];
 }
 
-function hasFile(directory: string, jobId: Hex): boolean {
-  return existsSync(join(directory, `${jobId.toLowerCase()}.json`));
+function toPlace(folder: AccountFolder): Place {
+  return { jobs: folder.jobs, runs: folder.runs, folder };
 }
 
-async function readSummary(home: string, { jobId, sdkFolder }: JobFile): Promise<SavedJob | undefined> {
-  if (sdkFolder === undefined) return await fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
+function toPath({ jobs }: Place, jobId: Hex): string {
+  return join(jobs, `${jobId.toLowerCase()}.json`);
+}
+
+async function readSummary({ jobs, folder }: Place, jobId: Hex): Promise<SavedJob | undefined> {
   try {
-    const summary = await fileKeyStore({ directory: sdkFolder.jobs }).summary(jobId);
-    return summary && { ...summary, sdkFolder };
+    const summary = await fileKeyStore({ directory: jobs }).summary(jobId);
+    return summary && { ...summary, folder };
   } catch (error) {
-    if (isQuorateError(error, "KEY_STORE_LOCKED")) return undefined;
+    if (folder !== undefined && isQuorateError(error, "KEY_STORE_LOCKED")) return undefined;
     throw error;
   }
 }
 
-function listJobFiles(home: string): readonly JobFile[] {
-  const folders = new Map<Hex, AccountFolder | undefined>();
-  for (const folder of listAccountFolders(home)) {
-    for (const jobId of listJobIds(folder.jobs)) folders.set(jobId, folder);
-  }
-  for (const jobId of listJobIds(join(home, "jobs"))) folders.set(jobId, undefined);
-  return [...folders].map(([jobId, sdkFolder]) => ({ jobId, sdkFolder }));
+function listJobFiles(home: string): ReadonlyMap<Hex, Place> {
+  return new Map(listPlaces(home).flatMap((place) => listJobIds(place.jobs).map((jobId) => [jobId, place] as const)));
 }
 
 function listJobIds(directory: string): Hex[] {
@@ -131,6 +151,6 @@ export function chooseJobId(known: readonly Hex[], text: string, where: string):
  * @throws What {@link chooseJobId} throws.
  */
 export function findJobId(home: string, text: string): Hex {
-  const known = listJobFiles(home).map(({ jobId }) => jobId);
+  const known = [...listJobFiles(home).keys()];
   return chooseJobId(known, text, "this state folder");
 }

@@ -9,9 +9,7 @@ import { type QueryStore, sortQueries } from "./store.ts";
 export type FileQueryStoreOptions = {
   /** Created with mode 0700. Each record is one file with mode 0600. */
   readonly directory: string;
-  /**
-   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
-   */
+  /** Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). New ones need this or `key`. */
   readonly passphrase?: string;
   /**
    * A 32-byte key to encrypt new records with instead. Records that were encrypted with the passphrase stay readable.

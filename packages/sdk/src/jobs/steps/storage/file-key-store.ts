@@ -8,9 +8,7 @@ import { type RequesterKeyStore, toKeyStore } from "./key-store.ts";
 export type FileKeyStoreOptions = {
   /** Created with mode 0700. Each job is one file with mode 0600. */
   readonly directory: string;
-  /**
-   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
-   */
+  /** Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). New jobs need this or `key`. */
   readonly passphrase?: string;
   /**
    * Returns a requester's 32-byte key to encrypt with instead, and is called when a record is read or written. Each
@@ -25,24 +23,13 @@ export type FileKeyStore = RequesterKeyStore & {
   summary(jobId: Hex): Promise<JobSummary | undefined>;
   /** The IDs of all jobs that have a file, readable or not. */
   ids(): Promise<readonly Hex[]>;
-  /**
-   * Encrypts a requester's plain records. It skips jobs that could still be opened, because
-   * another process may be writing to them.
-   *
-   * @param requester An account whose key is available.
-   * @param now In Unix seconds.
-   */
-  seal(requester: Address, now: number): Promise<void>;
 };
-
-/** This long after a request has expired, nothing writes to its record anymore. */
-const IDLE_AFTER_S = 86_400;
 
 /**
  * A file-based key store. Writes are atomic and durable, so a crash leaves either the old record or the new one.
  *
  * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase or key) or
- *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
+ *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`, `STORE_NEEDS_PASSPHRASE`.
  */
 export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
   checkOptions("fileKeyStore", options, { directory: true, passphrase: true, key: true });
@@ -63,17 +50,6 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
 
       const record = await store.get(jobId);
       return record && toSummary(record);
-    },
-    async seal(requester, now) {
-      for (const jobId of await files.ids()) {
-        const found = await files.peek(jobId);
-        const record = found !== undefined && "text" in found && (await store.get(jobId).catch(() => undefined));
-        if (!record) continue;
-
-        const { request } = record;
-        const isOwn = request.requester.toLowerCase() === requester.toLowerCase();
-        if (isOwn && request.expiry + IDLE_AFTER_S < now) await store.put(record);
-      }
     },
   };
 }

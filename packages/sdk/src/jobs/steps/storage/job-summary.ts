@@ -20,6 +20,8 @@ export type JobSummary = {
   readonly isSent: boolean;
   /** The last moment that the job could be opened, in Unix seconds. */
   readonly expiry: number;
+  /** Set by an account's folder, if the command line requested it. */
+  readonly source?: "cli" | undefined;
 };
 
 const hex = (digits: number) => z.templateLiteral(["0x", z.string().regex(new RegExp(`^[0-9a-fA-F]{${digits}}$`))]);
@@ -33,6 +35,7 @@ export const summarySchema: z.ZodType<Omit<JobSummary, "jobId">> = z.object({
   canceledAt: z.int().optional(),
   isSent: z.boolean(),
   expiry: z.int(),
+  source: z.literal("cli").optional(),
 });
 
 export function toSummary({

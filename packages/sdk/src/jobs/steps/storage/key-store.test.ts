@@ -1,6 +1,6 @@
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
-import { chmod, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -48,6 +48,11 @@ async function folder(t: TestContext): Promise<string> {
   return join(directory, "store");
 }
 
+async function writePlain(directory: string, id: number, record: JobRecord): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await writeFile(join(directory, `${testHash(id)}.json`), encodeJobRecord(record));
+}
+
 async function checkStore(store: RequesterKeyStore): Promise<void> {
   assert.deepEqual(await store.list(), []);
   assert.equal(await store.get(testHash(1)), undefined);
@@ -70,15 +75,12 @@ test("the memory store puts, replaces, lists by age and deletes", () => checkSto
 
 test("the browser store puts, replaces, lists by age and deletes", () => checkStore(browserKeyStore()));
 
-test("the file store puts, replaces, lists by age and deletes", async (t) =>
-  checkStore(fileKeyStore({ directory: await folder(t) })));
-
 test("the encrypted file store puts, replaces, lists by age and deletes", async (t) =>
   checkStore(fileKeyStore({ directory: await folder(t), passphrase: "correct horse" })));
 
 test("makes files private, even existing ones, and leaves no temporary file", async (t) => {
   const directory = await folder(t);
-  const store = fileKeyStore({ directory });
+  const store = fileKeyStore({ directory, key: async () => new Uint8Array(32) });
   await store.put(makeRecord(1));
   const file = join(directory, `${testHash(1)}.json`);
   assert.equal((await stat(directory)).mode & 0o777, 0o700);
@@ -121,11 +123,8 @@ test("an encrypted record cannot be passed off as another job's", async (t) => {
   const text = await readFile(join(directory, `${testHash(1)}.json`), "utf8");
   await writeFile(join(directory, `${testHash(2)}.json`), text);
   await assertCode(store.get(testHash(2)), "KEY_STORE_PASSPHRASE_WRONG");
-  const plain = fileKeyStore({ directory: join(directory, "plain") });
-  await plain.put(makeRecord(1));
-  const open = await readFile(join(directory, "plain", `${testHash(1)}.json`), "utf8");
-  await writeFile(join(directory, "plain", `${testHash(2)}.json`), open);
-  await assertCode(plain.get(testHash(2)), "KEY_STORE_DAMAGED");
+  await writePlain(directory, 2, makeRecord(1));
+  await assertCode(fileKeyStore({ directory }).get(testHash(2)), "KEY_STORE_DAMAGED");
 });
 
 test("the error for a damaged record names its fields, but never their values", async () => {
@@ -209,24 +208,12 @@ test("with a requester's key, only the summary stays readable", async (t) => {
   await assertCode(keyed(1).get(testHash(1)), "KEY_STORE_PASSPHRASE_WRONG");
 });
 
-test("encrypts plain records atomically once nothing writes to them", async (t) => {
+test("without a secret, it opens and updates a plain record, but stores no new one", async (t) => {
   const directory = await folder(t);
-  const plain = fileKeyStore({ directory });
-  const mine = makeRecord(1);
-  const { expiry } = mine.request;
-  const others = makeRecord(2, { request: { ...mine.request, requester: getAddress(testAddress(0xb0b)) } });
-  const fresh = makeRecord(3, { request: { ...mine.request, expiry: expiry + 86_400 } });
-  for (const record of [mine, others, fresh]) await plain.put(record);
-  await writeFile(join(directory, `${testHash(4)}.json`), "garbage");
-  const keyed = fileKeyStore({ directory, key: async () => new Uint8Array(32).fill(1) });
-  // After an interruption at any record, the next call continues.
-  for (let again = 0; again < 2; again += 1) {
-    await keyed.seal(mine.request.requester, expiry + 86_401);
-    const isPlain = await Promise.all(
-      [1, 2, 3].map(async (id) => (await readFile(join(directory, `${testHash(id)}.json`), "utf8")).includes(SECRET)),
-    );
-    assert.deepEqual(isPlain, [false, true, true]);
-  }
-  for (const record of [mine, others, fresh]) assert.deepEqual(await keyed.get(record.jobId), record);
-  assert.equal(await readFile(join(directory, `${testHash(4)}.json`), "utf8"), "garbage");
+  await writePlain(directory, 1, makeRecord(1));
+  const store = fileKeyStore({ directory });
+
+  await store.put(makeRecord(1, { publishedAt: 9 }));
+  await assertCode(store.put(makeRecord(2)), "STORE_NEEDS_PASSPHRASE");
+  assert.deepEqual(await store.list(), [makeRecord(1, { publishedAt: 9 })]);
 });

@@ -4,7 +4,7 @@ import { zeroHash } from "viem";
 import * as z from "zod";
 import type { RunStore } from "../../store/run-store.ts";
 import { type SealOptions, sealRecords } from "../../store/sealed-records.ts";
-import { toSendingStore } from "../sending-store.ts";
+import { toSendingStore } from "./sending-store.ts";
 
 /** The random key that encrypts an account's records in a store, and an ID that tells this store from others. */
 export type DataKey = { readonly key: Uint8Array; readonly storeId: string };

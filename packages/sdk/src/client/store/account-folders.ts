@@ -1,14 +1,12 @@
-// `connect` keeps keys and runs in ROOT/CHAIN-MARKET/ACCOUNT. The command line finds those in its state folder.
+// `connect` and the command line keep keys and runs in ROOT/CHAIN-MARKET/ACCOUNT.
 import { readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, type MarketDomain } from "@quorate/core";
-import { type Address, getAddress, type Hex } from "viem";
-import type { MarketClient } from "../chain/clients/market-client.ts";
-import { read } from "../chain/reading/read.ts";
-import { needsKey, sealedFiles } from "../store/sealed-files.ts";
-import { isMoved } from "./shared/moved-marker.ts";
+import { type Address, getAddress } from "viem";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
+import { read } from "../../chain/reading/read.ts";
 
 /** The folder of one market and account. */
 export type AccountFolder = MarketDomain & {
@@ -63,32 +61,12 @@ export async function createAccountFolder(folder: AccountFolder): Promise<void> 
   }
 }
 
-/** Lists the folders that `connect` made in a state folder, except those that moved into a store. */
+/** Lists a state folder's account folders. */
 export function listAccountFolders(home: string): readonly AccountFolder[] {
   const root = getDefaultRoot(home);
-  return listNames(root, MARKET_NAME)
-    .flatMap((market) => listNames(join(root, market), ACCOUNT_NAME).map((account) => toFolder(root, market, account)))
-    .filter((folder) => !isMoved(folder));
-}
-
-/** What a folder's queries are encrypted with. */
-export async function getQueryProtection(folder: AccountFolder): Promise<"signature" | "passphrase" | "none"> {
-  const files = sealedFiles({ directory: join(folder.path, "queries"), what: "query" });
-  if (await needsKey(files)) return "signature";
-
-  const [first] = await files.ids();
-  const found = first && (await files.peek(first));
-  return found === undefined || "text" in found ? "none" : "passphrase";
-}
-
-/** What a job's file is encrypted with. */
-export async function getJobProtection(
-  folder: Pick<AccountFolder, "jobs">,
-  jobId: Hex,
-): Promise<"signature" | "passphrase" | "none"> {
-  const found = await sealedFiles({ directory: folder.jobs, what: "job" }).peek(jobId);
-  if (found === undefined || "text" in found) return "none";
-  return found.open.requester === undefined ? "passphrase" : "signature";
+  return listNames(root, MARKET_NAME).flatMap((market) =>
+    listNames(join(root, market), ACCOUNT_NAME).map((account) => toFolder(root, market, account)),
+  );
 }
 
 function toFolder(root: string, marketName: string, accountName: string): AccountFolder {

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileSendingStore } from "@quorate/core/node";
-import type { SendingStore } from "../chain/clients/sending-store.ts";
-import { fileRunStore } from "../store/file-run-store.ts";
+import type { SendingStore } from "../../chain/clients/sending-store.ts";
+import { fileRunStore } from "../../store/file-run-store.ts";
 import { openSendingStore } from "./account-journal.ts";
 import { toSendingStore } from "./sending-store.ts";
 

@@ -5,35 +5,30 @@ import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { locateJournal, mergeJournals } from "../../chain/sending/nonce-lock.ts";
 import { fileRunStore } from "../../store/file-run-store.ts";
 import type { RunStore } from "../../store/run-store.ts";
-import { sealedFiles } from "../../store/sealed-files.ts";
-import type { AccountFolder } from "../account-folders.ts";
-import { toRunKey, toSendingStore } from "../sending-store.ts";
-import { deriveStoreSecrets, toStoreKey } from "../store-secrets.ts";
-import type { AccountSections } from "./account-sections.ts";
-import { isMoveComplete, isMoved, writeMarker } from "./moved-marker.ts";
-import { putIfAbsent } from "./section.ts";
+import { putIfAbsent } from "../../store/section.ts";
+import type { AccountFolder } from "./account-folders.ts";
+import type { AccountStore, SealedSection } from "./account-store.ts";
+import { isFromCommandLine } from "./folder-store.ts";
+import { isMoveComplete, isMoved, markMoved } from "./moved-marker.ts";
+import { readRunRecords } from "./run-records.ts";
+import { toRunKey, toSendingStore } from "./sending-store.ts";
+import type { SharedStore } from "./shared-store.ts";
+import { ENCRYPTED_KEY, peekAll, upgradeFolder } from "./upgrade-folder.ts";
 
 type Move = {
   readonly client: MarketClient;
   readonly folder: AccountFolder;
-  readonly sections: AccountSections;
+  readonly from: AccountStore;
+  readonly to: SharedStore;
   /** The state folder, which has the account's pending transactions. */
   readonly home: string;
-  readonly passphrase?: string | undefined;
   warn(message: string): void;
 };
 
 /** One file. Its `copy` returns false if the store has another value, which stays. */
 type Entry = { readonly name: string; copy(): Promise<boolean> };
 
-const SEALED = [
-  ["jobs", "job"],
-  ["queries", "query"],
-  ["checks", "check"],
-  ["checks/reported", "check"],
-] as const;
-
-type Decrypted = { readonly kind: (typeof SEALED)[number][0]; readonly id: Hex; readonly text: string };
+type Decrypted = { readonly name: SealedSection; readonly id: Hex; readonly text: string };
 
 const LOCK_POLL_MS = 250;
 const MAX_NAMED = 5;
@@ -43,39 +38,45 @@ const MAX_NAMED = 5;
  *
  * @throws FatalError `KEY_STORE_LOCKED`, `KEY_STORE_PASSPHRASE_WRONG`
  */
-export async function requireReadable(move: Omit<Move, "sections">): Promise<void> {
-  if (existsSync(move.folder.path) && !isMoved(move.folder)) await readSealed(move);
+export async function requireReadable(folder: AccountFolder, files: AccountStore): Promise<void> {
+  if (existsSync(folder.path) && !isMoved(folder)) await readSealed(files);
 }
 
 /**
- * Copies an account's folder into a store, once. It overwrites and deletes nothing, so an interrupted move is repeated.
+ * Copies what connections stored in an account's folder into a shared store, once. The command line has no such store, so
+ * its jobs stay. Nothing is overwritten or deleted, so an interrupted move is repeated.
  *
  * @throws FatalError `FOLDER_MOVED`, `FILE_UNUSABLE`, `KEY_STORE_…`; RetryableError `RUN_LOCKED`
  */
 export async function moveFolder(move: Move): Promise<void> {
-  const { folder, sections, warn } = move;
-  const { storeId } = sections;
-  if (!existsSync(folder.path) || (await isMoveComplete(folder, storeId))) return;
+  const { folder, to, warn } = move;
+  const { storeId } = to;
+  if (!existsSync(folder.path) || isMoveComplete(folder, storeId)) return;
+  await upgradeFolder(folder);
 
   // A folder that's empty or in use isn't marked.
   if ((await listEntries(move)).length === 0) return;
 
-  await toSendingStore(sections.runs).alone("move", async () => {
-    if (await isMoveComplete(folder, storeId)) return;
-    await writeMarker(folder, { storeId, isComplete: false });
+  await toSendingStore(to.runs).alone("move", async () => {
+    if (isMoveComplete(folder, storeId)) return;
+    await markMoved(folder, { storeId, isComplete: false });
 
     const entries = await listEntries(move);
     const skipped: string[] = [];
     for (const { name, copy } of entries) if (!(await copy())) skipped.push(name);
-    await writeMarker(folder, { storeId, isComplete: true });
+    await markMoved(folder, { storeId, isComplete: true });
 
-    const advice =
-      skipped.length === 0
-        ? "You can delete that folder."
-        : `Keep that folder: the store kept its own version of ${skipped.length} more, ` +
-          `such as ${skipped.slice(0, MAX_NAMED).join(", ")}.`;
+    const advice = advise(skipped, await listCommandLineJobs(move));
     warn(`Moved ${entries.length - skipped.length} records from ${folder.path} into the store. ${advice}`);
   });
+}
+
+function advise(skipped: readonly string[], staying: ReadonlySet<Hex>): string {
+  if (skipped.length > 0) {
+    const examples = skipped.slice(0, MAX_NAMED).join(", ");
+    return `Keep that folder: the store kept its own version of ${skipped.length} more, such as ${examples}.`;
+  }
+  return staying.size > 0 ? "Keep that folder: the command line's jobs stay there." : "You can delete that folder.";
 }
 
 /** Runs are read first and copied last, so that a copied run's jobs are always there. */
@@ -84,11 +85,19 @@ async function listEntries(move: Move): Promise<readonly Entry[]> {
   return [...(await listNotes(move)), ...(await listSealed(move)), ...runs];
 }
 
-async function listRuns({ folder, sections }: Move): Promise<readonly Entry[]> {
+async function listCommandLineJobs({ from }: Move): Promise<ReadonlySet<Hex>> {
+  return new Set((await peekAll(from)).flatMap(({ id, found }) => (isFromCommandLine(found) ? [id] : [])));
+}
+
+async function listRuns(move: Move): Promise<readonly Entry[]> {
+  const { folder, to } = move;
   const files = fileRunStore({ directory: folder.runs });
+  const staying = await listCommandLineJobs(move);
   const entries: Entry[] = [];
 
-  for (const key of await files.keys("")) {
+  for (const { key, jobIds } of await readRunRecords(files)) {
+    if (key === ENCRYPTED_KEY || jobIds.some((jobId) => staying.has(jobId))) continue;
+
     const unlock = await files.lock(key);
     if (unlock === undefined) {
       throw new RetryableError(
@@ -98,47 +107,36 @@ async function listRuns({ folder, sections }: Move): Promise<readonly Entry[]> {
     }
 
     const text = await files.get(key).finally(unlock);
-    if (text !== undefined) entries.push({ name: `runs/${key}`, copy: () => addText(sections.runs, key, text) });
+    if (text !== undefined) entries.push({ name: `runs/${key}`, copy: () => addText(to.runs, key, text) });
   }
   return entries;
 }
 
-async function listSealed(move: Move): Promise<readonly Entry[]> {
-  const { sections } = move;
-  const locks = toSendingStore(sections.runs);
-  const copy = async ({ kind, id, text }: Decrypted): Promise<boolean> => {
-    if (kind !== "checks/reported") return await putIfAbsent(sections[kind], id, text);
-
-    const isCopied = await putIfAbsent(sections.checks, id, text);
-    if (isCopied) await sections.checks.markReported(id);
-    return isCopied;
-  };
-
-  return (await readSealed(move)).map((record) => ({
-    name: `${record.kind}/${record.id}`,
-    copy: () => locks.alone(record.id, () => copy(record)),
+async function listSealed({ from, to }: Move): Promise<readonly Entry[]> {
+  const locks = toSendingStore(to.runs);
+  return (await readSealed(from)).map(({ name, id, text }) => ({
+    name: `${name}/${id}`,
+    copy: () =>
+      locks.alone(id, async () => {
+        // A check that the store has reported mustn't be reported again.
+        const reported = name === "checks" ? await to["reported-checks"].get(id) : undefined;
+        return reported === undefined ? await putIfAbsent(to[name], id, text) : reported === text;
+      }),
   }));
 }
 
-async function readSealed({ client, folder, passphrase }: Omit<Move, "sections">): Promise<readonly Decrypted[]> {
-  const [secret] = await deriveStoreSecrets(client, folder.path, () => {});
-  const encryption = { passphrase, key: secret && (async () => toStoreKey(secret)) };
+async function readSealed(files: AccountStore): Promise<readonly Decrypted[]> {
   const records: Decrypted[] = [];
-
-  for (const [kind, what] of SEALED) {
-    // The passphrase may be new, because a store needs one where a folder didn't.
-    const files = sealedFiles({ directory: join(folder.path, kind), ...encryption, refusesPlain: false, what });
-    for (const id of await files.ids()) {
-      const text = await files.get(id);
-      if (text !== undefined) records.push({ kind, id, text });
-    }
+  for (const { name, id, found } of await peekAll(files)) {
+    const text = isFromCommandLine(found) ? undefined : await files[name].get(id);
+    if (text !== undefined) records.push({ name, id, text });
   }
   return records;
 }
 
 /** Pending transactions, top-ups and draws. The state folder has them by name, and the account's folder by hash. */
-async function listNotes({ client, folder, sections, home }: Move): Promise<readonly Entry[]> {
-  const sending = toSendingStore(sections.sending);
+async function listNotes({ client, folder, to, home }: Move): Promise<readonly Entry[]> {
+  const sending = toSendingStore(to.sending);
   const { account } = await locateJournal({ ...client, sending }, folder.account);
   const mergeJournal = (text: string): Promise<boolean> =>
     sending.alone(account, async () => {
@@ -160,7 +158,7 @@ async function listNotes({ client, folder, sections, home }: Move): Promise<read
     const text = await files.get(name);
     if (text === undefined) continue;
 
-    const copy = () => (key === toRunKey(account) ? mergeJournal(text) : addText(sections.sending, key, text));
+    const copy = () => (key === toRunKey(account) ? mergeJournal(text) : addText(to.sending, key, text));
     entries.push({ name: `sending/${name}`, copy });
   }
   return entries;

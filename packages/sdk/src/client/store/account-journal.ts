@@ -2,10 +2,11 @@ import { accessSync, constants, existsSync, mkdirSync, realpathSync } from "node
 import { join } from "node:path";
 import { fileSendingStore } from "@quorate/core/node";
 import { type Address, isAddressEqual } from "viem";
-import { memorySendingStore, type SendingStore } from "../chain/clients/sending-store.ts";
-import { isJournalKey, mergeJournals } from "../chain/sending/nonce-lock.ts";
-import { fileRunStore } from "../store/file-run-store.ts";
+import { memorySendingStore, type SendingStore } from "../../chain/clients/sending-store.ts";
+import { isJournalKey, mergeJournals } from "../../chain/sending/nonce-lock.ts";
+import { fileRunStore } from "../../store/file-run-store.ts";
 import { listAccountFolders } from "./account-folders.ts";
+import { isMoved } from "./moved-marker.ts";
 import { toSendingStore } from "./sending-store.ts";
 
 /**
@@ -24,7 +25,7 @@ export function openSendingStore(
   const path = join(home, "sending");
   const shared = fileSendingStore(path);
   const copies = listAccountFolders(home)
-    .filter((folder) => folder.chainId === chainId && isAddressEqual(folder.account, account))
+    .filter((folder) => folder.chainId === chainId && isAddressEqual(folder.account, account) && !isMoved(folder))
     .map((folder) => join(folder.path, "sending"))
     .filter(isWritable);
   if (directory === undefined) return joinStores(shared, [shared, ...openCopies(copies)]);

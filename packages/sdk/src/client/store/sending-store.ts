@@ -1,7 +1,7 @@
 import { waitForLock } from "@quorate/core/internal";
 import { sha256, stringToBytes } from "viem";
-import { memorySendingStore, type SendingStore } from "../chain/clients/sending-store.ts";
-import type { RunStore } from "../store/run-store.ts";
+import { memorySendingStore, type SendingStore } from "../../chain/clients/sending-store.ts";
+import type { RunStore } from "../../store/run-store.ts";
 
 const RETRY_MS = 100;
 

@@ -1,25 +1,26 @@
 import { hkdfSync } from "node:crypto";
-import { join } from "node:path";
 import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core/internal";
 import type { WalletClient } from "viem";
-import type { MarketClient } from "../chain/clients/market-client.ts";
-import { deriveRequesterSecrets } from "../jobs/steps/storage/derive-job-keys.ts";
-import { needsKey, sealedFiles } from "../store/sealed-files.ts";
+import type { MarketClient } from "../../chain/clients/market-client.ts";
+import { deriveRequesterSecrets } from "../../jobs/steps/storage/derive-job-keys.ts";
+import type { AccountFolder } from "./account-folders.ts";
+import { getProtection, isFromCommandLine, openFolderStore } from "./folder-store.ts";
+import { peekAll } from "./upgrade-folder.ts";
 
 /**
- * Derives the secrets that encrypt a connection's folder. Empty if the wallet can't provide any.
- * A wallet that isn't known to be private is only asked if the folder is already encrypted under its signature.
+ * Derives the secrets that encrypt a connection's folder. Empty if the wallet can't provide any. A wallet that isn't known
+ * to be private is only asked if a connection has already encrypted the folder under its signature.
  */
 export async function deriveStoreSecrets(
   client: MarketClient,
-  directory: string,
+  folder: AccountFolder,
   warn: (message: string) => void,
 ): Promise<readonly Uint8Array[]> {
   if (!hasPrivateSignatures(client.wallet)) {
-    if (!(await needsSignature(directory))) return [];
+    const records = await peekAll(openFolderStore(folder, { protection: "none" }));
+    if (!records.some(({ found }) => getProtection(found) === "signature" && !isFromCommandLine(found))) return [];
     warn(
-      `The keys in ${directory} are encrypted under a signature that others may see. ` +
-        "For new jobs, pass a passphrase and another directory.",
+      `Keys in ${folder.path} are encrypted under a signature that others may see. For new jobs, pass a passphrase.`,
     );
   }
   return await signSecrets(client);
@@ -40,13 +41,7 @@ async function signSecrets(client: MarketClient): Promise<readonly Uint8Array[]>
   }
 }
 
-/** The key that encrypts a connection's folder, from the first of its secrets. */
+/** The key that encrypts an account's folder, from the first of its secrets. */
 export function toStoreKey(secret: Uint8Array): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", secret, "", "quorate/sdk/key-store/v1", 32));
-}
-
-async function needsSignature(directory: string): Promise<boolean> {
-  const jobs = sealedFiles({ directory: join(directory, "jobs"), what: "job" });
-  const queries = sealedFiles({ directory: join(directory, "queries"), what: "query" });
-  return (await needsKey(jobs)) || (await needsKey(queries));
 }
