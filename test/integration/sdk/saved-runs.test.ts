@@ -20,7 +20,6 @@ import {
 } from "@quorate/sdk/internal/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/internal/node";
 import { pickOptions } from "../../../packages/sdk/src/common/pick-options.ts";
-import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
 import { saveResult } from "../../../packages/sdk/src/jobs/steps/results/saved-result.ts";
 import { PROGRAM_SOURCE } from "../../../packages/sdk/src/load/load-program.ts";
 import { temporaryFolder } from "./fixture.ts";
@@ -469,7 +468,7 @@ describe("a finished run whose relays have dropped its job", () => {
     assert.doesNotMatch([...values.values()].join(), new RegExp(`top secret|${btoa(output.text)}`));
 
     const forged = { ...output, outcome: "ok", bytes: Uint8Array.of(1) } as const;
-    await saveResult(getRequesterContext(quorate.client), output.jobId, forged);
+    await saveResult(quorate.client, output.jobId, forged);
     await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { code: "RESULT_NOT_DELIVERED" });
   });
 

@@ -8,7 +8,6 @@ import { getRunKey } from "../jobs/engine/identity.ts";
 import { readPartStatus } from "../jobs/engine/request.ts";
 import { parseState } from "../jobs/engine/saved-state.ts";
 import { getCurrent, getFirstJob, type RunState } from "../jobs/engine/state.ts";
-import { getRuntime } from "../jobs/runtime.ts";
 import { isStarted, listOpenKeys, markReported, markStarted } from "../jobs/storage/run-index.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { ConnectionContext } from "./context.ts";
@@ -16,7 +15,7 @@ import type { WithResult, WithTables, WithWarnings } from "./job-request.ts";
 import { getRunDefaults } from "./jobs.ts";
 import { withResult } from "./parse-result.ts";
 import { readNotes } from "./run-notes.ts";
-import { abortOnLostLock } from "./shared/lost-locks.ts";
+import { abortOnLostLock } from "./store/lost-locks.ts";
 
 /** A run that has ended. */
 export type EndedRun = { readonly id: string } & (
@@ -94,7 +93,7 @@ async function takeOver(client: JobClient, run: RunState, signal: AbortSignal | 
   if (await isStarted(runStore, run.key)) return true;
 
   const isFirst = getCurrent(run, 0)?.panel === "first";
-  const payment = isFirst ? await readPartStatus(getRuntime(client), run, 0, signal) : undefined;
+  const payment = isFirst ? await readPartStatus(client, run, 0, signal) : undefined;
   if (run.finishedAt === undefined && payment?.isUnpaid !== true) {
     await markStarted(runStore, run.key);
     return true;

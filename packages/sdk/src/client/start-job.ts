@@ -9,7 +9,6 @@ import { findDifference } from "../jobs/find/find-job.ts";
 import { getRun, type RunStatus } from "../jobs/manage-run.ts";
 import { withReservation } from "../jobs/reservation.ts";
 import { publishNewRun } from "../jobs/run-job.ts";
-import { getRuntime } from "../jobs/runtime.ts";
 import { markStarted } from "../jobs/storage/run-index.ts";
 import type { RunOptions } from "../jobs/types.ts";
 import { type Call, toJobDraft } from "./drafts.ts";
@@ -64,5 +63,5 @@ async function isFree({ client }: Call, key: string): Promise<boolean> {
 }
 
 async function hasRunOut({ client, signal }: Call, saved: RunState): Promise<boolean> {
-  return (await readPartStatus(getRuntime(client), saved, 0, signal))?.isUsable === false;
+  return (await readPartStatus(client, saved, 0, signal))?.isUsable === false;
 }

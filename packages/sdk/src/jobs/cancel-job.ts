@@ -4,7 +4,7 @@ import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";
 import { saveState } from "./engine/saved-state.ts";
 import { getCurrent } from "./engine/state.ts";
-import { getRuntime } from "./runtime.ts";
+import { getOpener } from "./opener.ts";
 import type { CanceledRequest } from "./steps/request/cancel-request.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
@@ -22,7 +22,7 @@ export async function cancelJob(
 ): Promise<CanceledRequest> {
   checkOptions("cancelJob", options, { signal: true });
   const { signal } = options;
-  const canceled = await getRuntime(client).opener.cancel(jobId, signal);
+  const canceled = await getOpener(client).cancel(jobId, signal);
 
   const run = await findRun(client.runStore, jobId);
   if (run !== undefined) await endCanceledRun(client, run.key, jobId);

@@ -1,13 +1,17 @@
 import { checkOptions, type OptionNames } from "@quorate/core/internal";
+import type { RunResult } from "@quorate/sandbox";
+import type { Hex } from "viem";
 import type { PackageRunner } from "../programs/preview-package.ts";
 import type { RunStore } from "../store/run-store.ts";
 import type { RequesterContext } from "./steps/context.ts";
 import {
   bindRequester,
   createRequesterContext,
+  REQUESTER_OPTIONS,
   type Requester,
   type RequesterOptions,
 } from "./steps/create-requester.ts";
+import type { JobOpener } from "./steps/payment/job-opener.ts";
 
 /** Options of {@link createJobClient}. */
 export type JobClientOptions = RequesterOptions & {
@@ -25,55 +29,32 @@ export type JobClientOptions = RequesterOptions & {
   readonly sending?: (<T>(send: () => Promise<T>) => Promise<T>) | undefined;
 };
 
-/** The client that the job workflows take. Use its `requester` for individual steps. */
-export type JobClient = JobClientOptions & { readonly requester: Requester };
+/** The one client that takes a call to its payment. Use its `requester` for individual steps. */
+export type JobClient = JobClientOptions &
+  RequesterContext & {
+    readonly requester: Requester;
+    /** What its workflows share. */
+    readonly workflows: {
+      /** Created on first use, so that a page that only watches jobs doesn't load it. */
+      opener?: JobOpener | undefined;
+      /** The local result of the run that was started last, so that resuming it needn't wait for a delivery. */
+      lastStarted?: { readonly jobId: Hex; readonly result: RunResult | undefined } | undefined;
+    };
+  };
 
-const contexts = new WeakMap<JobClient, RequesterContext>();
-
-const JOB_CLIENT_OPTIONS: OptionNames<JobClientOptions & Pick<JobClient, "requester">> = {
-  // A client may be spread into the options of another.
-  requester: true,
-  client: true,
-  contract: true,
-  relays: true,
-  keyStore: true,
-  trustPolicy: true,
-  history: true,
-  trackRecords: true,
-  roster: true,
-  clock: true,
-  logger: true,
-  signer: true,
-  via: { chain: true, relays: true, both: true },
-  leastRelays: true,
-  sources: true,
-  fromBlock: true,
-  confirmations: true,
-  pollIntervalMs: true,
-  selfHelp: { off: true, late: true, always: true },
-  secret: true,
-  earlierSecrets: true,
-  makePackage: true,
-  openResult: true,
-  runStore: true,
+const JOB_CLIENT_OPTIONS: OptionNames<JobClient> = {
+  ...REQUESTER_OPTIONS,
   dailyJobBudget: true,
   run: true,
   referenceRun: true,
   sending: true,
+  requester: true,
+  workflows: true,
 };
 
 /** Creates the client that `runJob` and the other workflows take. Keep it: its calls share one queue. */
 export function createJobClient(options: JobClientOptions): JobClient {
   checkOptions("createJobClient", options, JOB_CLIENT_OPTIONS);
-  const context = createRequesterContext(options);
-  const client = { ...options, requester: bindRequester(context, options) };
-  contexts.set(client, context);
-  return client;
-}
-
-/** What the single steps take. A copy of a client may have other settings, so it gets its own. */
-export function getRequesterContext(client: JobClient): RequesterContext {
-  const context = contexts.get(client) ?? createRequesterContext(client);
-  contexts.set(client, context);
-  return context;
+  const client = { ...options, ...createRequesterContext(options), runStore: options.runStore, workflows: {} };
+  return Object.assign(client, { requester: bindRequester(client) });
 }

@@ -8,7 +8,6 @@ import { createJobSession, type JobSession, prepareAgain } from "./job-session.t
 import { requirePayable } from "./manage-run.ts";
 import { hasUnseenCancellation, watchCancellation } from "./reservation.ts";
 import { resumeSession } from "./resume-session.ts";
-import { getRuntime } from "./runtime.ts";
 import { getRequestOptions } from "./second-panel.ts";
 import { isStarted } from "./storage/run-index.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
@@ -28,11 +27,10 @@ export async function continueRun(client: JobClient, run: RunState, id: string, 
 /** No call repeats a run that `startJob` began. So if its request runs out unpaid, the relays' package gets a new one. */
 async function renewRequest(client: JobClient, state: RunState, call: RunOptions): Promise<JobSession | undefined> {
   const { runStore } = client;
-  const runtime = getRuntime(client);
   const requireActive = await watchCancellation(runStore, state.key);
 
   const isFirst = getCurrent(state, 0)?.panel === "first";
-  const status = isFirst ? await readPartStatus(runtime, state, 0, call.signal) : undefined;
+  const status = isFirst ? await readPartStatus(client, state, 0, call.signal) : undefined;
   if (status?.isUnpaid !== true || status.isUsable || status.record.canceledAt !== undefined) return undefined;
   if (await hasUnseenCancellation(runStore, state.key)) return undefined;
 
@@ -48,7 +46,7 @@ async function renewRequest(client: JobClient, state: RunState, call: RunOptions
   });
 
   // It's about to expire by itself. If it were canceled, a crash right now would end the run.
-  await dropRequest(runtime, state, 0, { ...status, isLive: false }, call.signal);
+  await dropRequest(client, state, 0, { ...status, isLive: false }, call.signal);
 
   const options = { ...getRequestOptions(request), welcomeNewcomers };
   const reservation = { key: state.key, saved: state, requireActive };

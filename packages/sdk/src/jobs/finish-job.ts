@@ -16,9 +16,9 @@ import type { RunOptions, RunOutput } from "./types.ts";
  * @param id - The caller's own. Only with that can a result be asked for again and erased, so only then is it saved.
  */
 export async function finishJob(session: JobSession, { onResult }: RunOptions, id?: string): Promise<RunOutput> {
-  const { state, context } = session;
+  const { state, client } = session;
   const finish = (): Promise<void> => {
-    state.finishedAt ??= context.clock.now();
+    state.finishedAt ??= client.clock.now();
     return session.save();
   };
 
@@ -31,7 +31,7 @@ export async function finishJob(session: JobSession, { onResult }: RunOptions, i
 
   const result = session.collected.get(0)?.result as CheckedResult;
   const output = toOutput(state, result);
-  if (id !== undefined) await saveResult(context, output.jobId, result);
+  if (id !== undefined) await saveResult(client, output.jobId, result);
 
   await onResult?.(withPlainJson(output));
   await finish();
@@ -40,12 +40,12 @@ export async function finishJob(session: JobSession, { onResult }: RunOptions, i
 
 /** Goes back to the last step of a saved run that still holds. */
 async function rewind(session: JobSession): Promise<void> {
-  const { state, context, work, call } = session;
+  const { state, client, work, call } = session;
 
   // Offers for a second panel that was never paid for may have lapsed, so it's planned again.
   if (getCurrent(state, 0)?.panel === "second") {
-    const status = await readPartStatus(session, state, 0, call.signal);
-    if (status?.isUnpaid) await dropRequest(session, state, 0, status, call.signal);
+    const status = await readPartStatus(session.client, state, 0, call.signal);
+    if (status?.isUnpaid) await dropRequest(session.client, state, 0, status, call.signal);
   }
 
   // A reorg may have undone the payment of a job that hasn't ended.
@@ -53,7 +53,7 @@ async function rewind(session: JobSession): Promise<void> {
   attempt.isOpened = attempt.end !== undefined;
 
   // An earlier call may have saved how the job ended without comparing it with anything.
-  const record = await requireRecord(context, attempt.jobId);
+  const record = await requireRecord(client, attempt.jobId);
   const canCompare = call.verify === true || hasLocalResult(await work.getLocal(0, record));
   if (canCompare && record.localVote === undefined) attempt.end = undefined;
 }

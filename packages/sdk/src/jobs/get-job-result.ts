@@ -13,7 +13,7 @@ import { signEnvelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getMarketDomain } from "../chain/clients/market-client.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { fetchWholePackage } from "./local-run.ts";
 import { explain } from "./steps/context.ts";
 import type { JobResult } from "./steps/results/deliveries.ts";
@@ -56,7 +56,7 @@ export async function getJobResult(
   const { requester } = client;
   const { signal, onEvent, onWait, deliveryTimeoutMs: timeoutMs, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
-  const record = await requireRecord(getRequesterContext(client), jobId);
+  const record = await requireRecord(client, jobId);
   const verified = record.localVote !== undefined;
 
   // A caller that sets a timeout for the delivery wants one.
@@ -82,7 +82,7 @@ export async function getJobResult(
     if (outcome !== "result" || local.result?.kind !== "ok") throw error;
 
     // A local run that wasn't counted against the providers can differ from their result.
-    const { localVote } = await requireRecord(getRequesterContext(client), jobId);
+    const { localVote } = await requireRecord(client, jobId);
     const accepted = getAcceptedVote(view);
     if (accepted === undefined || !localVote?.resultHash.startsWith(accepted.hashPrefix)) throw error;
 

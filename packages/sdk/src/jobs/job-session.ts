@@ -2,7 +2,7 @@ import { RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { mayBeBrowserFault } from "../common/browser-fault.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type Reservation, type RunState } from "./engine/state.ts";
@@ -50,7 +50,7 @@ export function createJobSession(client: JobClient, job: Job, call: RunOptions):
           tag: job.tag,
         };
 
-      const tag = inheritTag(await requireRecord(getRequesterContext(client), first.jobId));
+      const tag = inheritTag(await requireRecord(client, first.jobId));
       return { prepared: await prepareAgain(client, first.jobId, local, call), label, local, tag };
     },
     reservation: job.reservation,
@@ -128,8 +128,7 @@ export async function prepareAgain(
   local: LocalState,
   { signal, onEvent }: RunOptions,
 ): Promise<PreparedPackage> {
-  const context = getRequesterContext(client);
-  const { localVote } = await requireRecord(context, jobId);
+  const { localVote } = await requireRecord(client, jobId);
   local.package ??= await fetchWholePackage(client, jobId, signal);
 
   // A result's hash depends on its job, and only the hash was saved.
@@ -148,7 +147,7 @@ export async function prepareAgain(
     }
   }
 
-  return context.makePackage(local.package);
+  return client.makePackage(local.package);
 }
 
 /** Whether a local run has ended in a way that a panel can be compared with. */

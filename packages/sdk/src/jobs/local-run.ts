@@ -15,7 +15,7 @@ import { type Hex, hexToBytes } from "viem";
 import { mayBeBrowserFault } from "../common/browser-fault.ts";
 import { describeFailure } from "../common/describe-failure.ts";
 import { type PreviewOptions, previewPackage } from "../programs/preview-package.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { type FittedRun, isSameLimits } from "./fit-limits.ts";
 import { hashLocalResult } from "./steps/results/result-hash.ts";
 import type { JobRecord } from "./steps/storage/record.ts";
@@ -105,7 +105,7 @@ export async function saveLocalVote(
   const isSettled = settledHash !== undefined && localVote.resultHash.startsWith(settledHash);
   if (!isSettled && mayBeBrowserFault(result)) return record;
 
-  return updateRecord(getRequesterContext(client), record.jobId, (current) => ({ ...current, localVote }));
+  return updateRecord(client, record.jobId, (current) => ({ ...current, localVote }));
 }
 
 /**

@@ -9,6 +9,7 @@ import { getBatchKey, getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, parseState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCost, getCurrent, getFirstJob, type RunState } from "./engine/state.ts";
+import { getOpener } from "./opener.ts";
 import {
   cancelReservation,
   eraseReservation,
@@ -16,7 +17,6 @@ import {
   readReservation,
   runCanceled,
 } from "./reservation.ts";
-import { getRuntime } from "./runtime.ts";
 import type { CanceledRequest } from "./steps/request/cancel-request.ts";
 import { getEvidenceKey } from "./steps/results/saved-evidence.ts";
 import { getResultKey } from "./steps/results/saved-result.ts";
@@ -113,7 +113,7 @@ export async function cancelRun(client: JobClient, id: string, signal?: AbortSig
   }
 
   const { jobId } = getLatest(state);
-  const canceled = await getRuntime(client).opener.cancel(jobId, signal);
+  const canceled = await getOpener(client).cancel(jobId, signal);
   await endCanceledRun(client, key, jobId);
   return canceled;
 }
@@ -186,11 +186,11 @@ function runUnknown(): FatalError {
  */
 export async function requirePayable(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<void> {
   const isFirst = getLatest(run).panel === "first";
-  const payment = isFirst ? await readPartStatus(getRuntime(client), run, 0, signal) : undefined;
+  const payment = isFirst ? await readPartStatus(client, run, 0, signal) : undefined;
   if (payment?.isUnpaid !== true || payment.record.canceledAt !== undefined) return;
 
   if (await hasUnseenCancellation(client.runStore, run.key)) {
-    await getRuntime(client).opener.cancel(payment.record.jobId, signal);
+    await getOpener(client).cancel(payment.record.jobId, signal);
     return;
   }
   if (payment.isLive && run.callHash !== undefined) return;
@@ -204,7 +204,6 @@ export async function requirePayable(client: JobClient, run: RunState, signal: A
 
 /** Makes sure that a run has nothing in escrow and can't pay anymore, and returns all its jobs. */
 async function endRun(client: JobClient, key: string, signal: AbortSignal | undefined): Promise<Hex[]> {
-  const runtime = getRuntime(client);
   const state = await loadState(client.runStore, key);
   if (state === undefined) {
     if ((await readReservation(client.runStore, key)) === undefined) throw runUnknown();
@@ -212,14 +211,14 @@ async function endRun(client: JobClient, key: string, signal: AbortSignal | unde
   }
 
   const { jobId } = getLatest(state);
-  const payment = await readPartStatus(runtime, state, 0, signal);
+  const payment = await readPartStatus(client, state, 0, signal);
   if (payment?.isUnpaid === false && payment.stage !== "settled") {
     throw new RetryableError(
       "JOB_NOT_SETTLED",
       `Job ${jobId} is paid for, or about to be, and isn't settled yet. Nothing was erased. Call resumeRun first.`,
     );
   }
-  if (payment?.isLive) await runtime.opener.cancel(jobId, signal);
+  if (payment?.isLive) await getOpener(client).cancel(jobId, signal);
 
   return [...state.parts.flat().map((attempt) => attempt.jobId), ...(state.replaced ?? [])];
 }
@@ -233,7 +232,7 @@ async function readStatus(
   const isFinished = state.finishedAt !== undefined;
   if (end !== undefined && isFinished) return end.outcome === "result" ? "finished" : "failed";
 
-  const payment = await readPartStatus(getRuntime(client), state, 0, signal);
+  const payment = await readPartStatus(client, state, 0, signal);
   if (payment === undefined || payment.stage === "settled") return "settled";
   if (!payment.isUnpaid) return "running";
   if (payment.record.canceledAt !== undefined) return "canceled";

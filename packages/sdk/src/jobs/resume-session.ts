@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { saveState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getFirstJob, lowerLimits, type RunState } from "./engine/state.ts";
 import { isSameLimits, withLimits } from "./fit-limits.ts";
@@ -43,7 +43,7 @@ export async function resumeSession(
     label,
     localVote,
     welcomeNewcomers = false,
-  } = await requireRecord(getRequesterContext(client), getFirstJob(state));
+  } = await requireRecord(client, getFirstJob(state));
   const job = { state, options: { ...getRequestOptions(request), welcomeNewcomers }, label };
 
   const { engine, limits } = requirements;
@@ -66,13 +66,13 @@ function toLocalState({ localRun }: JobCall, pkg: Package): LocalState {
 async function needsLocalRun(client: JobClient, saved: RunState, { localRun }: JobCall): Promise<boolean> {
   if (localRun === false || saved.finishedAt !== undefined) return false;
 
-  const { localVote } = await requireRecord(getRequesterContext(client), getFirstJob(saved));
+  const { localVote } = await requireRecord(client, getFirstJob(saved));
   return localVote === undefined;
 }
 
 /** A later call can lower a paid run's limits and exclude more providers. */
 async function applyLaterCall(client: JobClient, saved: RunState, draft: JobCall, call: RunOptions): Promise<void> {
-  const { request } = await requireRecord(getRequesterContext(client), getFirstJob(saved));
+  const { request } = await requireRecord(client, getFirstJob(saved));
   const { priceCeiling = request.priceCeiling, carrierFee = request.carrierFee } = draft.options;
   lowerLimits(saved, resolveRunTerms({ ...draft, options: { ...draft.options, priceCeiling, carrierFee } }));
 

@@ -1,8 +1,7 @@
 import { checkArguments } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { withPlainJson } from "../common/with-plain-json.ts";
-import type { RunStore } from "../store/run-store.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { requireFunds } from "./engine/checks.ts";
 import { publishPart } from "./engine/request.ts";
 import { toRun } from "./engine/saved-state.ts";
@@ -15,11 +14,7 @@ import { resumeSession } from "./resume-session.ts";
 import { readPaymentStatus } from "./steps/payment/unpaid.ts";
 import { toDraft } from "./to-draft.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
-import type { LocalState } from "./verify-job.ts";
 import { type StartOptions, type Use, withJob, withRunOfJob } from "./with-job.ts";
-
-/** The local result of the run that was started last, so that resuming it needn't wait for a delivery. */
-const lastStarted = new WeakMap<RunStore, { readonly jobId: Hex; readonly result: LocalState["result"] }>();
 
 /**
  * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers,
@@ -67,7 +62,7 @@ export function startTaggedRun(
 export async function startDraft(client: JobClient, draft: JobDraft, call: StartOptions): Promise<Run> {
   return withDraft(client, draft, call, async (session, result) => {
     const jobId = await publishNewRun(session, call);
-    if (jobId !== undefined) lastStarted.set(client.runStore, { jobId, result });
+    if (jobId !== undefined) client.workflows.lastStarted = { jobId, result };
     return toRun(session.state);
   });
 }
@@ -91,12 +86,12 @@ export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptio
 
   options.signal?.throwIfAborted();
   return await withRunOfJob(client, jobId, async (state) => {
-    const started = lastStarted.get(client.runStore);
+    const started = client.workflows.lastStarted;
     const isStartedHere = started !== undefined && started.jobId === state.parts[0]?.[0]?.jobId;
     const local = isStartedHere ? { result: started.result } : {};
 
     const output = await finishJob(await resumeSession(client, state, local, options), options);
-    if (isStartedHere) lastStarted.delete(client.runStore);
+    if (isStartedHere) client.workflows.lastStarted = undefined;
     return output;
   });
 }
@@ -109,7 +104,7 @@ export async function isUnpaid(
   marginS = 0,
 ): Promise<boolean> {
   if (end !== undefined) return false;
-  return (await readPaymentStatus(getRequesterContext(client), jobId, { signal, marginS })).isUnpaid;
+  return (await readPaymentStatus(client, jobId, { signal, marginS })).isUnpaid;
 }
 
 function withDraft<T>(client: JobClient, draft: JobDraft, call: StartOptions, use: Use<T>): Promise<T> {

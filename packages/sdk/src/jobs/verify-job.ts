@@ -1,7 +1,7 @@
 import { escrowOf, Outcome, type Package, termsOf, Verdict, ZERO_HASH } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { Hex } from "viem";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { getMaxJobCost } from "./pricing/budget.ts";
 import { getRequestOptions, needsSecondPanel } from "./second-panel.ts";
@@ -35,7 +35,7 @@ export async function verifyJob(
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
   const settledHash = getAcceptedVote(view)?.hashPrefix ?? view.tally[0]?.resultHash;
-  let record = await requireRecord(getRequesterContext(client), jobId);
+  let record = await requireRecord(client, jobId);
 
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);

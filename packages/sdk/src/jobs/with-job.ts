@@ -3,7 +3,7 @@ import { FatalError, isQuorateError, type Package, RetryableError } from "@quora
 import type { Hex } from "viem";
 import { toPackage } from "../common/encode-files.ts";
 import type { PreparedPackage } from "../programs/make-package.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { type Claim, claimJobRun, claimNewRun, type FoundRun, idReused, requireLock } from "./engine/claim.ts";
 import { isSavedId } from "./engine/identity.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
@@ -21,7 +21,6 @@ import { sizeJob } from "./prepare/size-job.ts";
 import type { JobCall, JobDraft, PackagedDraft, SizedWork } from "./prepare/types.ts";
 import { resolveRunTerms } from "./pricing/prices.ts";
 import { repeatSession } from "./resume-session.ts";
-import { getRuntime } from "./runtime.ts";
 import { resolveVia } from "./steps/payment/resolve-via.ts";
 import { assertNotCanceled } from "./steps/storage/update-record.ts";
 import { requireRecord } from "./steps/tracking/recover-job.ts";
@@ -87,7 +86,7 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
 
 /** Holds the lock of a job's run while `use` runs with it. A job that was requested without a run gets one. */
 export async function withRunOfJob<T>(client: JobClient, jobId: Hex, use: (state: RunState) => Promise<T>): Promise<T> {
-  const adopted = adoptJob(await requireRecord(getRequesterContext(client), jobId));
+  const adopted = adoptJob(await requireRecord(client, jobId));
   const { key } = (await findRun(client.runStore, jobId)) ?? adopted;
 
   const unlock = await requireLock(client, key);
@@ -110,7 +109,7 @@ async function tryLoad(client: JobClient, job: UnloadedJob, signal: AbortSignal 
 }
 
 async function prepare(client: JobClient, draft: JobDraft): Promise<PreparedDraft> {
-  const prepared = await getRequesterContext(client).makePackage({ ...draft.package, ...toPackage(draft.package) });
+  const prepared = await client.makePackage({ ...draft.package, ...toPackage(draft.package) });
   return { ...draft, package: prepared.package, prepared };
 }
 
@@ -166,12 +165,10 @@ async function withNewRun<T>(
   { opensNow, ...call }: StartOptions,
   use: Use<T>,
 ): Promise<T> {
-  const runtime = getRuntime(client);
-  const { context } = runtime;
   const { id, label, callHash, calledAt = 0, reservation, package: pkg } = draft;
   const { signal } = call;
 
-  const status = saved && (await readPartStatus(runtime, saved, 0, signal));
+  const status = saved && (await readPartStatus(client, saved, 0, signal));
   if (status?.isUnpaid === false)
     throw new RetryableError(
       "JOB_PAYMENT_PENDING",
@@ -185,12 +182,12 @@ async function withNewRun<T>(
   const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
   const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
   const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
-  const prepared = isRaised ? await context.makePackage(plan.pkg) : draft.prepared;
+  const prepared = isRaised ? await client.makePackage(plan.pkg) : draft.prepared;
 
   if (saved !== undefined && status !== undefined) {
     // It may have been canceled during the preparation.
-    if (status.record.canceledAt === undefined) assertNotCanceled(await requireRecord(context, status.record.jobId));
-    await dropRequest(runtime, saved, 0, status, signal);
+    if (status.record.canceledAt === undefined) assertNotCanceled(await requireRecord(client, status.record.jobId));
+    await dropRequest(client, saved, 0, status, signal);
   }
 
   const terms = resolveRunTerms({ ...draft, options: plan.options });
@@ -200,10 +197,10 @@ async function withNewRun<T>(
     fingerprint: identifyDraft(client, draft).fingerprints[0],
     ...toHashed(callHash),
     interpreter: getNewerInterpreter(pkg),
-    createdAt: context.clock.now(),
+    createdAt: client.clock.now(),
     secondPanel: terms.secondPanel,
     maxTotal: terms.maxTotal,
-    via: draft.via ?? (await resolveVia(context)),
+    via: draft.via ?? (await resolveVia(client)),
     public: draft.public === true,
     preferred: draft.preferred ?? [],
     excluded: draft.excluded,

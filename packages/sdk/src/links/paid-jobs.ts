@@ -6,7 +6,7 @@ import { concatBytes, FatalError, isQuorateError, type Package, utf8 } from "@qu
 import { bytesToBigInt, type Hex, hexToBytes, sha256 } from "viem";
 import { getBlockHead } from "../chain/reading/head.ts";
 import { read } from "../chain/reading/read.ts";
-import { getRequesterContext, type JobClient } from "../jobs/client.ts";
+import type { JobClient } from "../jobs/client.ts";
 import { findTaggedJobs, type TaggedJob, type TaggedJobs } from "../jobs/steps/payment/tagged-jobs.ts";
 import type { JobTag } from "../jobs/steps/request/request-job.ts";
 import { getWalletSecrets } from "../jobs/steps/storage/wallet-secrets.ts";
@@ -109,7 +109,7 @@ export function getJobTag(
 async function findFirstBlock(client: JobClient, opened: OpenedLink): Promise<number> {
   const { public: reader } = client.client;
   const { requester: address } = opened.announcement;
-  const { block = getRequesterContext(client).fromBlock, nonce = 0 } =
+  const { block = client.fromBlock, nonce = 0 } =
     (await readAnnounced(client.runStore, opened)) ?? {};
 
   const { number: head } = await getBlockHead(client.client);
@@ -160,10 +160,9 @@ async function compareData(
 async function findKeys(client: JobClient, jobId: Hex, derivesKeys: boolean): Promise<boolean> {
   if ((await client.keyStore.get(jobId)) !== undefined) return true;
 
-  const context = getRequesterContext(client);
-  const secrets = [...context.secrets, ...(derivesKeys ? await getWalletSecrets(context) : [])];
+  const secrets = [...(client.earlierSecrets ?? []), ...(derivesKeys ? await getWalletSecrets(client) : [])];
   try {
-    await requireRecord({ ...context, secrets }, jobId);
+    await requireRecord({ ...client, earlierSecrets: secrets }, jobId);
     return true;
   } catch (error) {
     if (!isQuorateError(error, "JOB_UNKNOWN")) throw error;

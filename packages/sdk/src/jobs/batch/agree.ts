@@ -1,7 +1,7 @@
 import { FatalError, readDataNote } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import { DEFAULT_TASKS_PER_JOB } from "../../programs/tasks/trial.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
@@ -23,7 +23,6 @@ import { adviseSavedId } from "../find/unhashed-runs.ts";
 import type { BatchDraft } from "../prepare/types.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
-import { getRuntime } from "../runtime.ts";
 import { resolveVia } from "../steps/payment/resolve-via.ts";
 import { getMaxEscrow } from "../steps/request/build-request.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
@@ -49,7 +48,7 @@ export async function agreeOnBatch(
   await dropUnusedRequests(client, { state, isOutdated }, parameters, call.signal);
   await requireTermsMet(client, state, parameters);
   recheckDenied(client, state);
-  state.via = await resolveVia(getRequesterContext(client));
+  state.via = await resolveVia(client);
   state.public = parameters.public === true;
 
   if (saved === undefined && parameters.earlier === undefined)
@@ -182,7 +181,7 @@ export async function createBatch(
 ): Promise<RunState> {
   const { options } = resolveRunTerms(parameters);
   const { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier } = parameters;
-  const { keyStore, clock } = getRequesterContext(client);
+  const { keyStore, clock } = client;
 
   const parts: Attempt[][] = [];
   for (let part = 0; part * perJob < tasks.length; part++) {
@@ -221,7 +220,6 @@ async function dropUnusedRequests(
   parameters: BatchParameters,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const runtime = getRuntime(client);
   const { options } = resolveRunTerms(parameters);
 
   for (const part of state.parts.keys()) {
@@ -229,7 +227,7 @@ async function dropUnusedRequests(
     // Without its record, a job stays as it is: it may have been paid for from another key store.
     if (!attempt || attempt.end || !(await client.keyStore.get(attempt.jobId))) continue;
 
-    const status = await readPartStatus(runtime, state, part, signal);
+    const status = await readPartStatus(client, state, part, signal);
     // A reorg can undo a payment. One that this store didn't send may only be missing from a slow endpoint.
     if (attempt.isOpened && status?.stage !== "opening") continue;
     attempt.isOpened = status?.stage === "open" || status?.stage === "settled";
@@ -240,6 +238,6 @@ async function dropUnusedRequests(
     // A batch is the same whatever its note about the data says, so the request may have another one.
     const hasNote = readDataNote(parameters.package) !== undefined;
     const isAsAsked = attempt.panel === "first" && changed === undefined && !hasNote && !isOutdated;
-    if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
+    if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(client, state, part, status, signal);
   }
 }

@@ -5,10 +5,9 @@ import { isQuorateError, type Package, readDataNote, withDataNote } from "@quora
 import { hexToBytes } from "viem";
 import { toPackage } from "../../common/encode-files.ts";
 import { getJobPackage, getJobTasks } from "../../programs/tasks/job-tasks.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
 import type { RunState, TaskSplit } from "../engine/state.ts";
-import { getRuntime } from "../runtime.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
 import type { BatchParameters } from "./types.ts";
 
@@ -60,11 +59,9 @@ export async function discardBatch(
   state: RunState,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const runtime = getRuntime(client);
-
   for (const part of state.parts.keys()) {
-    const status = await readPartStatus(runtime, state, part, signal);
-    if (status?.isUnpaid) await dropRequest(runtime, state, part, status, signal);
+    const status = await readPartStatus(client, state, part, signal);
+    if (status?.isUnpaid) await dropRequest(client, state, part, status, signal);
   }
   if (state.parts.flat().length > 0) return false;
 
@@ -77,7 +74,7 @@ async function isPackageOf(client: JobClient, record: JobRecord, pkg: Package): 
   const manifest = { ...pkg.manifest, engine: requirements.engine };
 
   try {
-    const { makePackage } = getRequesterContext(client);
+    const { makePackage } = client;
     const { contentHash } = await makePackage({ ...pkg, manifest, packageKey: hexToBytes(packageKey) });
     return contentHash === request.contentHash;
   } catch (error) {

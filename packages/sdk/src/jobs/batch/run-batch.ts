@@ -185,7 +185,7 @@ async function finishBatch(
     stop();
   }
 
-  state.finishedAt = session.context.clock.now();
+  state.finishedAt = session.client.clock.now();
   await session.save();
   return toOutput(session);
 }

@@ -2,7 +2,7 @@ import { type Package, type TaskResult, utf8 } from "@quorate/core/internal";
 import { type Hex, hexToBytes, sha256 } from "viem";
 import { findPoisonTasks } from "../../programs/tasks/find-poison-tasks.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../programs/tasks/job-tasks.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import type { Work } from "../engine/session.ts";
 import type { TaskSplit } from "../engine/state.ts";
 import { runLocally } from "../local-run.ts";
@@ -15,7 +15,7 @@ export function createBatchWork(
   { package: pkg, tasks, label }: BatchParameters,
   { cache, signal }: BatchOptions,
 ): Work<readonly TaskResult[]> {
-  const { makePackage } = getRequesterContext(client);
+  const { makePackage } = client;
   const getSplit = () => ({ tasks, perJob, leaveOut: new Set(Object.keys(leftOut).map(Number)) });
   const getPackage = (part: number): Package => getJobPackage(pkg, getJobTasks(getSplit(), part));
 

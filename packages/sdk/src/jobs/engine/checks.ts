@@ -10,7 +10,7 @@ import type { Session } from "./session.ts";
 import { getCost, type RunCost } from "./state.ts";
 
 /** The part of a session that says who pays, and in what. */
-type Payer = Pick<Session, "context" | "options" | "call"> & { readonly state: Pick<Session["state"], "parts"> };
+type Payer = Pick<Session, "client" | "options" | "call"> & { readonly state: Pick<Session["state"], "parts"> };
 
 /** Writes an amount for a message. */
 export function formatAmount(amount: bigint, { diagnose }: Pick<RunOptions, "diagnose">): string {
@@ -48,16 +48,16 @@ export function budgetTooLow(
 }
 
 /** What the requester has in the market and in the wallet. */
-export async function getAvailableFunds({ context, state, options }: Payer): Promise<bigint> {
+export async function getAvailableFunds({ client, state, options }: Payer): Promise<bigint> {
   // A run can be followed without a wallet.
   const [attempt] = state.parts.flat();
-  const record = attempt && (await context.keyStore.get(attempt.jobId));
+  const record = attempt && (await client.keyStore.get(attempt.jobId));
   const account =
-    context.client.wallet?.account?.address ?? record?.request.requester ?? requireAccount(context.client).address;
+    client.client.wallet?.account?.address ?? record?.request.requester ?? requireAccount(client.client).address;
 
-  const { free, wallet } = await getFunds(context.client, {
+  const { free, wallet } = await getFunds(client.client, {
     token: options.token,
-    account: context.contract?.address ?? account,
+    account: client.contract?.address ?? account,
   });
   return free + wallet;
 }

@@ -1,7 +1,7 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
 import type { Unlock } from "../../store/run-store.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { isUnhashed } from "../find/call-hash.ts";
 import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "../find/find-job.ts";
 import type { Identities, Match } from "../find/match-runs.ts";
@@ -119,7 +119,7 @@ export function idReused(jobId: Hex, difference: string = OTHER_WORK, advice = "
 }
 
 async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean> {
-  const status = await readPaymentStatus(getRequesterContext(client), jobId).catch(() => undefined);
+  const status = await readPaymentStatus(client, jobId).catch(() => undefined);
   return status?.isUnpaid === true && status.record.canceledAt !== undefined;
 }
 
@@ -127,7 +127,7 @@ async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean
 export async function hasPaid(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<boolean> {
   const [first, second] = run.parts.flat();
   if (first?.end !== undefined || second !== undefined) return true;
-  return !(await readPaymentStatus(getRequesterContext(client), getFirstJob(run), { signal })).isUnpaid;
+  return !(await readPaymentStatus(client, getFirstJob(run), { signal })).isUnpaid;
 }
 
 /** Its holder may have finished it since it was found, or replaced its request with one on other terms. */

@@ -99,10 +99,10 @@ async function shrinkSecondPanel(
   const { state, shortages, call } = session;
   if (getCurrent(state, part)?.panel !== "second" || shortages.has(part)) throw shortage.error;
 
-  const status = await readPartStatus(session, state, part, call.signal);
+  const status = await readPartStatus(session.client, state, part, call.signal);
   if (!status?.isUnpaid) throw shortage.error;
 
-  await dropRequest(session, state, part, status, call.signal);
+  await dropRequest(session.client, state, part, status, call.signal);
   await session.save();
   shortages.set(part, shortage);
 }

@@ -1,7 +1,8 @@
 import type { Hex } from "viem";
+import type { JobClient } from "../client.ts";
 import { saveLocalVote } from "../local-run.ts";
+import { getOpener } from "../opener.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
-import type { ClientRuntime } from "../runtime.ts";
 import { type PaymentStatus, readPaymentStatus } from "../steps/payment/unpaid.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
 import { type RequestedJob, requestJob } from "../steps/request/request-job.ts";
@@ -32,13 +33,13 @@ export async function publishPart(
   const publish = (): Promise<RequestedJob> =>
     tag === undefined
       ? client.requester.requestJob(job, signal && { signal })
-      : requestJob(session.context, job, { signal, secret: client.secret, tag });
+      : requestJob(client, job, { signal, tag });
   const requested = await (state.via === "relays" ? publish() : opener.payments.runExclusive(publish, signal));
   const { jobId, request, record, missingRelays = [] } = requested;
 
   if (local?.result !== undefined) await saveLocalVote(client, record, local.result);
   if (notes !== undefined || runId !== undefined)
-    await updateRecord(session.context, jobId, (current) => ({ ...current, notes, runId }));
+    await updateRecord(client, jobId, (current) => ({ ...current, notes, runId }));
   if (state.split === undefined) await indexJob(client.runStore, jobId, state.key);
 
   state.parts[part]?.push({ jobId, panel, maxCost: getMaxJobCost(options) });
@@ -56,7 +57,7 @@ export async function publishPart(
 
 /** Reads the payment status of a part's current attempt. Undefined if there is none, or it has ended. */
 export async function readPartStatus(
-  { context }: ClientRuntime,
+  client: JobClient,
   state: RunState,
   part: number,
   signal: AbortSignal | undefined,
@@ -65,7 +66,7 @@ export async function readPartStatus(
   if (attempt === undefined || attempt.end !== undefined) return undefined;
 
   const siblings = state.parts.flat().map(({ jobId }) => jobId);
-  return readPaymentStatus(context, attempt.jobId, { signal, siblings });
+  return readPaymentStatus(client, attempt.jobId, { signal, siblings });
 }
 
 /**
@@ -73,14 +74,14 @@ export async function readPartStatus(
  * for it, and providers release their offers.
  */
 export async function dropRequest(
-  { opener }: ClientRuntime,
+  client: JobClient,
   state: RunState,
   part: number,
   { record, isLive }: PaymentStatus,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { jobId } = record;
-  if (isLive) await opener.cancel(jobId, signal);
+  if (isLive) await getOpener(client).cancel(jobId, signal);
 
   state.parts[part]?.pop();
   state.replaced = [...(state.replaced ?? []), jobId];

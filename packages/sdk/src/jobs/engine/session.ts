@@ -3,7 +3,8 @@ import type { Address, Hex } from "viem";
 import type { PreparedPackage } from "../../programs/make-package.ts";
 import type { JobClient } from "../client.ts";
 import type { CheckedResult } from "../get-job-result.ts";
-import { type ClientRuntime, getRuntime } from "../runtime.ts";
+import { getOpener } from "../opener.ts";
+import type { JobOpener } from "../steps/payment/job-opener.ts";
 import type { JobOptions } from "../steps/request/job-options.ts";
 import type { JobTag } from "../steps/request/request-job.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
@@ -73,16 +74,16 @@ export type SessionParameters<Result> = {
 };
 
 /** One call's work on a run. The caller holds the run's lock. */
-export type Session<Result = unknown> = SessionParameters<Result> &
-  ClientRuntime & {
-    readonly client: JobClient;
-    readonly running: Set<Step>;
-    readonly collected: Map<number, { readonly attempt: Attempt | undefined; readonly result: Result }>;
-    readonly problems: Map<number, Problem>;
-    readonly shortages: Map<number, { readonly offered: readonly Address[]; readonly error: unknown }>;
-    survey: Survey | undefined;
-    save(): Promise<void>;
-  };
+export type Session<Result = unknown> = SessionParameters<Result> & {
+  readonly client: JobClient;
+  readonly opener: JobOpener;
+  readonly running: Set<Step>;
+  readonly collected: Map<number, { readonly attempt: Attempt | undefined; readonly result: Result }>;
+  readonly problems: Map<number, Problem>;
+  readonly shortages: Map<number, { readonly offered: readonly Address[]; readonly error: unknown }>;
+  survey: Survey | undefined;
+  save(): Promise<void>;
+};
 
 export function createSession<Result>(client: JobClient, parameters: SessionParameters<Result>): Session<Result> {
   const saving = new Mutex();
@@ -95,8 +96,8 @@ export function createSession<Result>(client: JobClient, parameters: SessionPara
 
   return {
     ...parameters,
-    ...getRuntime(client),
     client,
+    opener: getOpener(client),
     running: new Set(),
     collected: new Map(),
     problems: new Map(),

@@ -48,7 +48,7 @@ async function settlePart(
 
   const local = await getLocal(session, part, attempt);
   const end = await verifyJob(client, view, { ...call, local, run: mustRun });
-  const { localVote } = await requireRecord(session.context, jobId);
+  const { localVote } = await requireRecord(session.client, jobId);
 
   attempt.end = end;
   attempt.agreed = getAgreed(view);
@@ -127,8 +127,8 @@ async function rejectResult(session: Session, part: number, error: unknown): Pro
   session.emit(part, { type: "checked" });
 }
 
-async function getLocal({ context, work }: Session, part: number, { jobId }: Attempt): Promise<LocalState> {
-  return work.getLocal(part, await requireRecord(context, jobId));
+async function getLocal({ client, work }: Session, part: number, { jobId }: Attempt): Promise<LocalState> {
+  return work.getLocal(part, await requireRecord(client, jobId));
 }
 
 function forwardEvents({ emit }: Session, part: number): (event: RunEvent) => void {

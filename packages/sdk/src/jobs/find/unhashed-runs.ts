@@ -7,7 +7,7 @@ import { type Hex, isAddressEqual } from "viem";
 import * as z from "zod";
 import { requireAccount } from "../../chain/sending/send-call.ts";
 import { toPackage } from "../../common/encode-files.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { BATCH_PREFIX, getBatchKey, toSavedId } from "../engine/identity.ts";
 import { parseState } from "../engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../engine/state.ts";
@@ -108,7 +108,7 @@ async function claimStop(
     if (keys.length === 0) return [];
 
     // This comes first, so that a call that no longer finds these runs finds it.
-    const at = getRequesterContext(client).clock.now();
+    const at = client.clock.now();
     const { keys: earlier } = await readLastStop(client, kind);
     await runStore.put(LAST_STOP_PREFIX + kind, JSON.stringify({ version: 1, at, keys: [...earlier, ...keys] }));
     for (const key of keys) await markKnown(runStore, key);
@@ -164,7 +164,7 @@ async function readUnhashedJobs(client: JobClient): Promise<RunState[]> {
   const keys = await listUnknownKeys(runStore, await listUnfinishedKeys(runStore));
 
   // Without the call's package, a result can only be had while the relays keep the run's own.
-  const keptSince = getRequesterContext(client).clock.now() - PACKAGE_LIFETIME_MS;
+  const keptSince = client.clock.now() - PACKAGE_LIFETIME_MS;
 
   const runs: RunState[] = [];
   for (const run of await readOpenRuns(client, keys, { skipsDamaged: true })) {
@@ -213,7 +213,7 @@ export async function mayHavePaid(
   if (attempts.some(({ end, isOpened }) => end !== undefined || isOpened)) return true;
 
   for (const { jobId } of attempts) {
-    const status = await readPaymentStatus(getRequesterContext(client), jobId, { signal }).catch(() => undefined);
+    const status = await readPaymentStatus(client, jobId, { signal }).catch(() => undefined);
     signal?.throwIfAborted();
     if (status?.isUnpaid !== true) return true;
   }

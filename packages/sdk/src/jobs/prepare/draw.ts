@@ -7,7 +7,7 @@ import { requireAccount } from "../../chain/sending/send-call.ts";
 import { toPackage } from "../../common/encode-files.ts";
 import { getSeedSettings, withDrawnSeed } from "../../programs/seed-placeholders.ts";
 import { toFixedDraw } from "../../programs/to-fixed-draw.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { type DrawSeedParameters, type DrawSeedReturnType, drawSeed, getDrawId } from "../draws/draw-seed.ts";
 import { findNotedProgram } from "../draws/fix-draw.ts";
 import { requireFunds } from "../engine/checks.ts";
@@ -119,7 +119,7 @@ async function prepareDraw(client: JobClient, job: Draw, { opensNow, ...call }: 
   const plan = await prepareRun(client, job, { pkg, size: () => sizeJob(client, pkg, job, call), opensNow, call });
 
   const { options, maxTotal } = resolveRunTerms({ ...job, options: plan.options });
-  const payer = { context: getRequesterContext(client), state: { parts: [] }, options, call };
+  const payer = { client, state: { parts: [] }, options, call };
   if (opensNow) await requireFunds(payer, options, undefined);
   if (opensNow) await reserveDailyBudget(client, { escrow: getMaxJobCost(options) }, call);
 

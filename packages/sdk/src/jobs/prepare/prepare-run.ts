@@ -4,7 +4,7 @@ import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate
 import { keccak256 } from "viem";
 import { requireAccount } from "../../chain/sending/send-call.ts";
 import { MAX_LABEL } from "../../common/schemas.ts";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { checkSeed } from "../draws/check-seed.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
@@ -82,7 +82,7 @@ async function withWindows(
     wallTimeMs: pkg.manifest.limits.wallTimeMs,
     packageBytes: encryptedBytes(pkg),
     providers: await listTrusted(client, call),
-    limits: await getWindowLimits(getRequesterContext(client)),
+    limits: await getWindowLimits(client),
   });
 
   const { commitWindow = fitted.commitWindow, revealWindow = fitted.revealWindow } = terms.options;
@@ -105,7 +105,7 @@ async function validate(client: JobClient, draft: JobDraft | BatchDraft, call: P
   const later = keccak256(requester);
   const hashes = { packageHash: later, contentHash: later, requirementsHash: later, encryptionKey: later };
   const request = { ...completeJobOptions(options), ...hashes, requester, expiry: 0, nonce: 0n };
-  checkRequest(request, await getWindowLimits(getRequesterContext(client)));
+  checkRequest(request, await getWindowLimits(client));
 }
 
 function requireBudget(terms: RunTerms, jobs: number, call: Preparation["call"]): void {

@@ -5,7 +5,7 @@ import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/
 import type { Hex } from "viem";
 import { memoryRunStore } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
-import { tryPaymentLock } from "../runtime.ts";
+import { tryPaymentLock } from "../opener.ts";
 import type { JobRecord } from "../steps/storage/record.ts";
 import { reserveDailyBudget } from "./daily-budget.ts";
 import { recordJobEnd } from "./daily-ledger.ts";

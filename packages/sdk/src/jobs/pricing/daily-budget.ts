@@ -2,10 +2,10 @@
 // nothing signed can still pay, needn't count, however its call ended.
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Hex, isHash } from "viem";
-import { getRequesterContext, type JobClient } from "../client.ts";
+import type { JobClient } from "../client.ts";
 import { describeUnpaid, formatAmount } from "../engine/checks.ts";
 import type { RunCost } from "../engine/state.ts";
-import { tryPaymentLock } from "../runtime.ts";
+import { tryPaymentLock } from "../opener.ts";
 import { readEscrowStatus } from "../steps/payment/escrow-status.ts";
 import { storedEscrow } from "../steps/payment/open-selected-job.ts";
 import { requireRecord } from "../steps/tracking/recover-job.ts";
@@ -42,12 +42,11 @@ export async function reserveDailyBudget(
   };
   if (jobId === undefined) return updateLedger(client, call.signal, (ledger) => makeRoom(ledger, escrow));
 
-  const context = getRequesterContext(client);
-  const status = await readEscrowStatus(context, jobId);
+  const status = await readEscrowStatus(client, jobId);
   if (status === "paid" || status === "settled") return;
 
   // A job is paid for once, but an earlier panel's payment may be the one that arrives.
-  const record = await requireRecord(context, jobId);
+  const record = await requireRecord(client, jobId);
   const earlier = status === "pending" || record.transactions.length > 0 ? storedEscrow(record) : 0n;
   const needed = escrow > earlier ? escrow : earlier;
   const isTooLateToRefuse = status === "pending" && escrow <= earlier;
@@ -70,7 +69,7 @@ async function releaseUnpaid(client: JobClient, ledger: Ledger, missing: bigint,
     const unlock = await tryPaymentLock(client, jobId);
     if (unlock === undefined) continue;
 
-    const status = await readEscrowStatus(getRequesterContext(client), jobId, expiry).finally(unlock);
+    const status = await readEscrowStatus(client, jobId, expiry).finally(unlock);
     if (status === "settled") markSettled(ledger, jobId);
     if (status !== "unpaid") continue;
 

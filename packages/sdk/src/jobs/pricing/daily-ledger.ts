@@ -3,7 +3,7 @@ import { FatalError, systemClock, waitForLock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import type { RunStore } from "../../store/run-store.ts";
-import type { JobClient } from "../client.ts";
+import type { JobClient, JobClientOptions } from "../client.ts";
 
 export const DAY_MS = 86_400_000;
 
@@ -48,7 +48,7 @@ const recordSchema = entrySchema.extend({
  * @throws FatalError `RUN_DAMAGED`
  */
 export async function updateLedger(
-  { runStore, clock = systemClock }: Pick<JobClient, "runStore" | "clock">,
+  { runStore, clock = systemClock }: Pick<JobClientOptions, "runStore" | "clock">,
   signal: AbortSignal | undefined,
   change: (ledger: Ledger) => unknown,
 ): Promise<void> {

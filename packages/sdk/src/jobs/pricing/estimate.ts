@@ -1,7 +1,7 @@
 import { isQuorateError, nameKey, RetryableError } from "@quorate/core/internal";
 import { type Address, isAddressEqual } from "viem";
 import type { TrustPolicy } from "../../market/trust/policy.ts";
-import type { JobClient } from "../client.ts";
+import type { JobClient, JobClientOptions } from "../client.ts";
 import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
 import { describeUnready } from "../steps/offers/describe-unready.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../steps/offers/list-providers.ts";
@@ -40,7 +40,7 @@ export type JobEstimate = CostEstimate & {
  *   `REPLICATION_INVALID`.
  */
 export async function estimateJob(
-  client: Pick<JobClient, "relays" | "trustPolicy" | "clock"> & Partial<Pick<JobClient, "client">>,
+  client: Pick<JobClientOptions, "relays" | "trustPolicy" | "clock"> & Partial<Pick<JobClient, "client">>,
   parameters: EstimateParameters,
   call: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<JobEstimate> {

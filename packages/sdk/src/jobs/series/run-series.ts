@@ -19,10 +19,10 @@ import { hashForAccount } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import { getJobResult } from "../get-job-result.ts";
 import { describeInterpreterChange } from "../interpreter.ts";
+import { getOpener } from "../opener.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
 import type { JobDraft, PrepareHooks } from "../prepare/types.ts";
 import { resumeRun, startDraft } from "../run-job.ts";
-import { getRuntime } from "../runtime.ts";
 import { uniqueAddresses } from "../steps/offers/gather-offers.ts";
 import { readPaymentStatus } from "../steps/payment/unpaid.ts";
 import { findRun, findRuns, getRunCost } from "../storage/run-record.ts";
@@ -292,8 +292,8 @@ async function findDishonest({ runStore }: JobClient, { periods }: SeriesState):
 
 /** Whether a period's request is unpaid. It's then canceled, because a new one takes its place. */
 async function cancelIfUnpaid(client: JobClient, jobId: Hex, signal: AbortSignal | undefined): Promise<boolean> {
-  const { context, opener } = getRuntime(client);
-  const { isUnpaid, isLive } = await readPaymentStatus(context, jobId, { signal, marginS: MAX_LAG_S });
+  const opener = getOpener(client);
+  const { isUnpaid, isLive } = await readPaymentStatus(client, jobId, { signal, marginS: MAX_LAG_S });
   if (isUnpaid && isLive) await opener.cancel(jobId, signal);
   return isUnpaid;
 }

@@ -10,6 +10,7 @@ import type { TrackRecordStore } from "../../market/trust/read-track-record.ts";
 import type { PackageMaker } from "../../programs/make-package.ts";
 import type { RunStore } from "../../store/run-store.ts";
 import type { OpenedResult, SealedResult } from "./results/open-result.ts";
+import type { Panel } from "./results/panel.ts";
 import type { RequesterKeyStore } from "./storage/key-store.ts";
 import type { StoredSelection } from "./storage/record.ts";
 
@@ -30,7 +31,7 @@ export type RequesterContract = {
   open(request: Request, panel: StoredSelection, signal: AbortSignal | undefined): Promise<{ readonly hash: Hex }>;
 };
 
-/** The dependencies that a requester's functions share. */
+/** The part of a `JobClient` that the single steps take: its options, with their defaults filled in. */
 export type RequesterContext = {
   readonly client: MarketClient;
   readonly contract?: RequesterContract | undefined;
@@ -39,15 +40,15 @@ export type RequesterContext = {
   readonly keyStore: RequesterKeyStore;
   /** A job client's, which may have saved results. */
   readonly runStore?: RunStore | undefined;
-  readonly policy: TrustPolicy;
+  readonly trustPolicy: TrustPolicy;
   readonly history: TrustedHistory;
   /** If set, track records are read from the chain as needed, and `history` is unused. */
   readonly trackRecords?: TrackRecordStore | undefined;
   readonly roster?: Pick<Network, "foundingProviders" | "members"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Signs relay messages. Undefined for accounts that relays can't verify, such as smart accounts. */
-  readonly signer: EnvelopeSigner | undefined;
+  /** Signs relay messages instead of the wallet. */
+  readonly signer?: EnvelopeSigner | undefined;
   /** How many relays must hold a package or message before it counts as published. */
   readonly leastRelays: number;
   readonly via?: "relays" | "chain" | "both" | undefined;
@@ -62,9 +63,34 @@ export type RequesterContext = {
   readonly makePackage: PackageMaker;
   /** Decrypts and hashes a delivered result, possibly in a worker. */
   readonly openResult: (delivery: SealedResult) => Promise<OpenedResult>;
-  /** The wallet's secrets that job keys are derived from. New jobs use the first. Empty if keys are random. */
-  readonly secrets: readonly Uint8Array[];
+  /** What new jobs' keys are derived from. Undefined if they're random. */
+  readonly secret?: Uint8Array | undefined;
+  /** What stored jobs' keys may be derived from. */
+  readonly earlierSecrets?: readonly Uint8Array[] | undefined;
+  /** What its steps share. */
+  readonly steps: {
+    /** What a watch saw of a settlement, which saves the next read its search. */
+    readonly panels: Map<Hex, Panel | "pruned">;
+    /** How many jobs wait for a delivery. */
+    waitingJobs: number;
+  };
 };
+
+/** Who signs the requester's relay messages. Undefined without a wallet. */
+export function getSigner({ signer, client: { wallet } }: RequesterContext): EnvelopeSigner | undefined {
+  const account = wallet?.account;
+  if (signer !== undefined || wallet === undefined || account === undefined) return signer;
+  return {
+    address: account.address,
+    signTypedData: (typedData: Parameters<typeof wallet.signTypedData>[0]) =>
+      wallet.signTypedData({ ...typedData, account }),
+  };
+}
+
+/** The wallet's secrets that job keys may be derived from. */
+export function listSecrets({ secret, earlierSecrets = [] }: RequesterContext): readonly Uint8Array[] {
+  return secret === undefined ? earlierSecrets : [secret, ...earlierSecrets];
+}
 
 /** The code and message of any thrown value. */
 export function explain(error: unknown): { readonly code: string; readonly message: string } {

@@ -52,7 +52,7 @@ export type RequesterOptions = {
   /** Has the wallet that pays. */
   readonly client: MarketClient;
   /** Requests and pays instead of the wallet. Its jobs must be public, and announced on chain. */
-  readonly contract?: RequesterContract;
+  readonly contract?: RequesterContract | undefined;
   readonly relays: RelayClient;
   readonly keyStore: RequesterKeyStore;
   readonly trustPolicy: TrustPolicy;
@@ -65,9 +65,9 @@ export type RequesterOptions = {
   readonly clock?: Clock;
   readonly logger?: Logger;
   /** Signs relay messages as the requester. Default: the wallet's account. */
-  readonly signer?: EnvelopeSigner;
+  readonly signer?: EnvelopeSigner | undefined;
   /** How providers learn of a request that names no way, such as a batch's. A contract account needs `chain`. */
-  readonly via?: PublishVia;
+  readonly via?: PublishVia | undefined;
   /** How many relays must accept the package and the request. Default 1. */
   readonly leastRelays?: number;
   /** The RPC endpoints for following jobs. Default: the client's. */
@@ -84,9 +84,9 @@ export type RequesterOptions = {
    */
   readonly selfHelp?: KeeperFallback;
   /** From `deriveRequesterSecrets`. Job keys are derived from it rather than random, so they can be recovered. */
-  readonly secret?: Uint8Array;
+  readonly secret?: Uint8Array | undefined;
   /** The other secrets from `deriveRequesterSecrets`. New jobs don't use them. */
-  readonly earlierSecrets?: readonly Uint8Array[];
+  readonly earlierSecrets?: readonly Uint8Array[] | undefined;
   /**
    * Encodes and encrypts the packages that the requester builds itself, as in a batch. A web page can use a worker for
    * this. Default: this thread.
@@ -155,17 +155,6 @@ export function createRequesterContext(
   const { pollIntervalMs = preset ? getPollIntervalMs(preset) : 1_000 } = options;
   const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
 
-  const account = client.wallet?.account;
-  const wallet = client.wallet;
-  const walletSigner: EnvelopeSigner | undefined =
-    account === undefined || wallet === undefined
-      ? undefined
-      : {
-          address: account.address,
-          signTypedData: (typedData: Parameters<typeof wallet.signTypedData>[0]) =>
-            wallet.signTypedData({ ...typedData, account }),
-        };
-
   return {
     client,
     contract: options.contract,
@@ -173,13 +162,13 @@ export function createRequesterContext(
     relays: options.relays,
     keyStore: options.keyStore,
     runStore: options.runStore,
-    policy: options.trustPolicy,
+    trustPolicy: options.trustPolicy,
     history: options.history ?? new Map(),
     trackRecords: options.trackRecords,
     roster: options.roster,
     clock: options.clock ?? systemClock,
     logger: options.logger ?? silentLogger,
-    signer: options.signer ?? walletSigner,
+    signer: options.signer,
     leastRelays: options.leastRelays ?? 1,
     via: options.via,
     sources: sources.map((source) => cacheHead(source, pollIntervalMs / 2)),
@@ -190,11 +179,16 @@ export function createRequesterContext(
     // A front end's package has members of its own.
     makePackage: (given) => (options.makePackage ?? makePackage)(pickOptions(given, MAKE_PACKAGE_PARAMETERS)),
     openResult: options.openResult ?? openResult,
-    secrets: [...(options.secret === undefined ? [] : [options.secret]), ...(options.earlierSecrets ?? [])],
+    secret: options.secret,
+    earlierSecrets: options.earlierSecrets,
+    steps: { panels: new Map(), waitingJobs: 0 },
   };
 }
 
-const REQUESTER_OPTIONS: OptionNames<RequesterOptions & Pick<RequesterContext, "runStore">> = {
+/** A client may be spread into the options of another, so these are all of its members. */
+export const REQUESTER_OPTIONS: OptionNames<RequesterContext> = {
+  domain: true,
+  steps: true,
   runStore: true,
   client: true,
   contract: true,
@@ -223,11 +217,11 @@ const REQUESTER_OPTIONS: OptionNames<RequesterOptions & Pick<RequesterContext, "
 /** Creates a requester. It's stateless: everything is either in the key store or on chain. */
 export function createRequester(options: RequesterOptions): Requester {
   checkOptions("createRequester", options, REQUESTER_OPTIONS);
-  return bindRequester(createRequesterContext(options), options);
+  return bindRequester(createRequesterContext(options));
 }
 
 /** Binds the steps to a context. */
-export function bindRequester(context: RequesterContext, options: Pick<RequesterOptions, "secret">): Requester {
+export function bindRequester(context: RequesterContext): Requester {
   const { client } = context;
   return {
     requestJob: async (parameters, call = {}) => {
@@ -241,7 +235,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
       });
       checkOptions("requestJob", parameters.wishes, JOB_OPTIONS);
       checkOptions("requestJob", call, { signal: true });
-      return requestJob(context, parameters, { ...call, secret: options.secret });
+      return requestJob(context, parameters, call);
     },
     continueRequest: async (jobId, parameters, call = {}) => {
       checkOptions("continueRequest", parameters, { prepared: true, via: { chain: true, relays: true, both: true } });
@@ -322,6 +316,6 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
       checkOptions("findJobs", call, { signal: true });
       return recoverJobs(context, requireAccount(client).address, call.signal);
     },
-    plan: () => planReplication(context.history, context.policy),
+    plan: () => planReplication(context.history, context.trustPolicy),
   };
 }

@@ -1,6 +1,6 @@
 import { isQuorateError, systemClock } from "@quorate/core/internal";
 import type { RunStore } from "../../store/run-store.ts";
-import type { JobClient } from "../client.ts";
+import type { JobClientOptions } from "../client.ts";
 import { loadState, parseState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
 import { indexCallHashes, markFinished } from "./run-index.ts";
@@ -25,7 +25,7 @@ export function isResumable({ finishedAt, createdAt, snapshot }: RunState, now: 
  * @throws FatalError `RUN_DAMAGED`
  */
 export async function readOpenRuns(
-  { runStore, clock = systemClock }: Pick<JobClient, "runStore" | "clock">,
+  { runStore, clock = systemClock }: Pick<JobClientOptions, "runStore" | "clock">,
   keys: Iterable<string>,
   { skipsDamaged = false }: { readonly skipsDamaged?: boolean } = {},
 ): Promise<RunState[]> {

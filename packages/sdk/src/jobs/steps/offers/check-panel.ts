@@ -36,7 +36,7 @@ async function requireBacking(
     offers.map(async (offer, index) => {
       const faults = refused.filter(({ place }) => place === index).map(({ fault }) => fault);
       const backing = await readBacking(context, record, offer, { value: faults, sure });
-      return { offer, doubt: findBackingProblem(context.policy, offer, backing) };
+      return { offer, doubt: findBackingProblem(context.trustPolicy, offer, backing) };
     }),
   );
 

@@ -26,7 +26,7 @@ export async function confirmHistory(
   request: Request,
   provider: Address,
 ): Promise<Pick<OfferBacking, "historySure" | "historyDoubt">> {
-  const { client, policy, history } = context;
+  const { client, trustPolicy: policy, history } = context;
   const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
   const claimed = getProviderHistory(history, provider);
   const { leastAligned: minAligned } = policy.history;

@@ -82,7 +82,7 @@ export async function diagnoseOffers(
   const skew = describeClockSkew(context.relays);
   if (skew !== undefined) return [...found, { code: "CLOCK_WRONG", message: skew }];
 
-  const trusted = filterTrusted(known, context.policy);
+  const trusted = filterTrusted(known, context.trustPolicy);
   const online = trusted.filter(({ isOnline }) => isOnline);
   // The package size is no longer known, but it's the smallest part of a price.
   const job = { wishes: request, requirements, packageBytes: 0, isOrdered: context.contract !== undefined };
@@ -182,7 +182,7 @@ const MAX_NAMED_RECORDS = 3;
 
 /** Says for each provider why its track record wasn't enough, unless {@link diagnoseRefusals} has. */
 function listRefusedRecords(
-  { policy }: RequesterContext,
+  { trustPolicy: policy }: RequesterContext,
   received: readonly ReceivedOffer[],
   accepted: readonly Address[],
 ): ReadonlyMap<Address, string> {

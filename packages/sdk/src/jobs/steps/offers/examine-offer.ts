@@ -126,7 +126,7 @@ async function judgeOpened(
   record: JobRecord,
   opened: Omit<OpenedOffer, "kind">,
 ): Promise<ReceivedOffer> {
-  const { client, policy } = context;
+  const { client, trustPolicy: policy } = context;
   const { offer } = opened;
   const { request } = record;
 
@@ -176,7 +176,7 @@ async function findHistory(
   { provider }: SignedOffer,
   faults: Faults,
 ): Promise<ProviderHistory> {
-  const { policy, history, trackRecords } = context;
+  const { trustPolicy: policy, history, trackRecords } = context;
   const isUsable = faults.every((fault) => fault === "OnProbation");
   const isNeeded = policy.accept === "history" && isUsable && !isListed(context, provider);
   if (trackRecords === undefined || !isNeeded) return getProviderHistory(history, provider);
@@ -185,7 +185,7 @@ async function findHistory(
   return lookUpHistory(context, trackRecords, request.requester, provider);
 }
 
-function isListed({ policy }: RequesterContext, provider: Address): boolean {
+function isListed({ trustPolicy: policy }: RequesterContext, provider: Address): boolean {
   return [...policy.allow, ...policy.deny].some((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
 }
 

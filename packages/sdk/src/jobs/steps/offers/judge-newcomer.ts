@@ -12,7 +12,7 @@ const RECORD_MAX_AGE_MS = 600_000;
 
 /** Looks up whether an unlisted provider has earned its track record. If that fails, it just doesn't get a vote. */
 export async function judgeNewcomer(
-  { client, relays, policy, roster, logger }: RequesterContext,
+  { client, relays, trustPolicy: policy, roster, logger }: RequesterContext,
   { requester }: Request,
   provider: Address,
 ): Promise<Pick<OfferFacts, "newcomer" | "newcomerDoubt">> {

@@ -18,7 +18,7 @@ export class KnownSenders {
 
   constructor(context: RequesterContext) {
     this.#context = context;
-    for (const { provider, agents = [] } of context.policy.allow) this.#add(provider, agents);
+    for (const { provider, agents = [] } of context.trustPolicy.allow) this.#add(provider, agents);
   }
 
   classify(sender: string): SenderKind {
@@ -26,7 +26,7 @@ export class KnownSenders {
   }
 
   #add(provider: Address, agents: readonly Address[]): void {
-    const isListed = this.#context.policy.allow.some(
+    const isListed = this.#context.trustPolicy.allow.some(
       (entry) => entry.provider.toLowerCase() === provider.toLowerCase(),
     );
     for (const key of [provider, ...agents]) {
@@ -50,7 +50,7 @@ export class KnownSenders {
   }
 
   async #readAuthorizations(onLearned: () => void): Promise<void> {
-    const { client, policy, fromBlock } = this.#context;
+    const { client, trustPolicy: policy, fromBlock } = this.#context;
     const providers = policy.allow.map(({ provider }) => pad(provider));
     if (providers.length === 0) return;
 

@@ -71,7 +71,7 @@ async function readOnlineRecords(
   requester: Address,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { client, policy, logger } = context;
+  const { client, trustPolicy: policy, logger } = context;
   const listed = [...policy.allow, ...policy.deny];
   const unlisted = (await listShared(context))
     .filter(({ isOnline }) => isOnline)
@@ -93,7 +93,7 @@ async function readOnlineRecords(
 type Query = Omit<TrackRecordQuery, "maxRequests">;
 
 function getQuery(context: RequesterContext, store: TrackRecordStore, requester: Address, provider: Address): Query {
-  const { policy, roster, fromBlock, logger } = context;
+  const { trustPolicy: policy, roster, fromBlock, logger } = context;
   const listReferences = async (): Promise<readonly JobReference[]> =>
     (await listShared(context)).find(({ profile }) => isAddressEqual(profile.provider, provider))?.references ?? [];
   return { provider, policy, requester, members: roster?.members, listReferences, fromBlock, store, logger };

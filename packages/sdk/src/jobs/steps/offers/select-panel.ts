@@ -28,7 +28,7 @@ export async function selectPanel(
 ): Promise<Selection> {
   const record = await requireRecord(context, jobId);
   const { request, welcomeNewcomers } = record;
-  const { policy } = context;
+  const { trustPolicy: policy } = context;
   const offers = received.filter((item) => item.kind === "offer");
   const valid = offers.filter(({ faults }) => faults.length === 0);
   const now = estimateChainTime(context);

@@ -105,7 +105,7 @@ for (const [what, { places = "tttt", quorum = 2, policy, rules, fitsBudget, ...c
     });
     context.relays.subscribe = () => assert.fail("replaced");
 
-    const opener = new JobOpener({ ...context, policy: { ...context.policy, ...policy } });
+    const opener = new JobOpener({ ...context, trustPolicy: { ...context.trustPolicy, ...policy } });
     const opening = opener.open(createTask({ fitsBudget, reserve: () => assert.fail("paid") }, rules));
     await assert.rejects(opening, { message: expected });
   });

@@ -11,7 +11,7 @@
 // Locks are taken in this order. Taking an earlier one while holding a later one can deadlock.
 //
 // 1. The run's lock (`jobs/engine/claim.ts`), so that one call drives a run.
-// 2. The job's lock (`jobs/runtime.ts`), so that paying and canceling exclude each other. The daily budget's lock is
+// 2. The job's lock (`jobs/opener.ts`), so that paying and canceling exclude each other. The daily budget's lock is
 //    taken and released under it, before the next one.
 // 3. The payment queue's mutex (`payment-queue.ts`), so that a client sends one payment at a time.
 // 4. The front end's sending lock, if it has one, such as the command line's lock on its state folder.
@@ -109,6 +109,10 @@ export class JobOpener {
     this.payments = new PaymentQueue(context, sending);
   }
 
+  isFor(context: RequesterContext): boolean {
+    return context === this.#context;
+  }
+
   /** Whether jobs of this account are tying up providers and funds. */
   get isBusy(): boolean {
     return this.#running.size > 0;
@@ -168,7 +172,7 @@ export class JobOpener {
   }
 
   #allowsStoredPanel(record: JobRecord, { getRules, fitsBudget }: JobToOpen): boolean {
-    const { accept, allow, deny } = this.#context.policy;
+    const { accept, allow, deny } = this.#context.trustPolicy;
     const allowed = allow.map(({ provider }) => provider);
     const excluded = [...deny.map(({ provider }) => provider), ...(getRules(record).exclude ?? [])];
     const { offers = [], spares = 0 } = record.selection ?? {};
@@ -286,7 +290,7 @@ export class JobOpener {
    * timeout starts over while those run, unless a later request has been served.
    */
   async #gather(jobId: Hex, rules: PanelRules): Promise<GatheredOffers> {
-    const { client, confirmations, policy: trustPolicy, keyStore } = this.#context;
+    const { client, confirmations, trustPolicy, keyStore } = this.#context;
     const ticket = ++this.#lastTicket;
     const timeoutMs = rules.timeoutMs ?? getChainTimeouts(client.chainId, confirmations).offersMs;
     // The relays' list of providers would end the wait that the caller asked for.

@@ -9,7 +9,7 @@ import {
 } from "@quorate/wire/internal";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { announceJob } from "../../../chain/actions/announce-job.ts";
-import type { RequesterContext } from "../context.ts";
+import { getSigner, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 
 /** Which relays hold the encrypted package. */
@@ -102,7 +102,7 @@ export async function publishRequest(
   options: { readonly via: PublishVia; readonly signal?: AbortSignal | undefined },
 ): Promise<PublishReport> {
   const { request, requirements, chainId, market } = record;
-  const { signer } = context;
+  const signer = getSigner(context);
   const rest = options.signal === undefined ? {} : { signal: options.signal };
 
   let relays: readonly string[];

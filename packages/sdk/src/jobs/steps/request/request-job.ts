@@ -52,7 +52,6 @@ export type JobTag = NonNullable<JobRecord["tagged"]> & { readonly tag: bigint }
 
 type RequestOptions = {
   readonly signal?: AbortSignal | undefined;
-  readonly secret?: Uint8Array | undefined;
   readonly tag?: JobTag | undefined;
 };
 
@@ -82,7 +81,7 @@ export async function requestJob(
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
   const requester = (context.contract ?? requireAccount(client)).address;
-  if (context.trackRecords !== undefined && context.policy.accept === "history") {
+  if (context.trackRecords !== undefined && context.trustPolicy.accept === "history") {
     const { prepareHistory } = await import("../offers/look-up-history.ts");
     await prepareHistory(context, context.trackRecords, requester, options.signal);
   }
@@ -183,8 +182,8 @@ async function sendRequest(
   return { jobId, request, escrowBound: getMaxEscrow(request), record: next, missingRelays };
 }
 
-async function getSecret(context: RequesterContext, { secret, tag }: RequestOptions): Promise<Uint8Array | undefined> {
-  return secret ?? (tag?.derivesKeys ? (await getWalletSecrets(context))[0] : undefined);
+async function getSecret(context: RequesterContext, { tag }: RequestOptions): Promise<Uint8Array | undefined> {
+  return context.secret ?? (tag?.derivesKeys ? (await getWalletSecrets(context))[0] : undefined);
 }
 
 function toTagged({ tag: _inNonce, ...tagged }: JobTag): JobRecord["tagged"] {

@@ -3,6 +3,7 @@ import type { DeliveryBody, Envelope } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
+import type { SettledPanel } from "./panel.ts";
 
 /** A result that matches what the chain settled. */
 export type JobResult = {
@@ -35,15 +36,6 @@ const MAX_DELIVERIES = 256;
 
 /** The allowance for HPKE and padding. Padding adds at most an eighth, and this is the minimum. */
 const SEAL_OVERHEAD_BYTES = 64 * 1024;
-
-export type SettledPanel = {
-  /** All 32 bytes. */
-  readonly resultHash: Hex;
-  /** By place. */
-  readonly providers: readonly Address[];
-  /** By place. */
-  readonly aligned: readonly boolean[];
-};
 
 export type Expected = {
   readonly panel: SettledPanel | undefined;

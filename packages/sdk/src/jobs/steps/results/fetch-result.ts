@@ -13,7 +13,7 @@ import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getJob } from "../../../chain/actions/get-job.ts";
 import { readAfterObserved } from "../../../chain/reading/observed.ts";
 import { quorumRead } from "../../../chain/reading/quorum-read.ts";
-import { explain, type RequesterContext } from "../context.ts";
+import { explain, getSigner, type RequesterContext } from "../context.ts";
 import { describeClockSkew } from "../request/clock-skew.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { assertNotCanceled } from "../storage/update-record.ts";
@@ -51,8 +51,6 @@ const OPENINGS_TIMEOUT_MS = 2_000;
 
 /** A requester's jobs share this many polls per interval, to stay within a relay's rate limit. */
 const MAX_POLLS = 8;
-
-const waitingJobs = new WeakMap<RequesterContext, { count: number }>();
 
 /**
  * Fetches an accepted job's result. It collects deliveries from relays, decrypts each, and verifies it against the
@@ -182,9 +180,7 @@ async function awaitDelivery(
   const delivered = new Pulse();
   void listenForDeliveries(context, jobId, expected.senders, delivered, done.signal);
 
-  const waiting = waitingJobs.get(context) ?? { count: 0 };
-  waitingJobs.set(context, waiting);
-  waiting.count += 1;
+  context.steps.waitingJobs += 1;
   try {
     for (;;) {
       const result = await tryDeliveries(context, record, expected, tried, limit, reach);
@@ -208,11 +204,11 @@ async function awaitDelivery(
           : relaysUnreachable(jobId);
       }
 
-      await delivered.wait(limit, POLL_MS * Math.ceil(waiting.count / MAX_POLLS));
+      await delivered.wait(limit, POLL_MS * Math.ceil(context.steps.waitingJobs / MAX_POLLS));
       signal?.throwIfAborted();
     }
   } finally {
-    waiting.count -= 1;
+    context.steps.waitingJobs -= 1;
     done.abort();
   }
 }
@@ -275,7 +271,8 @@ async function requestRedelivery(
   record: JobRecord,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  if (context.signer === undefined) return false;
+  const signer = getSigner(context);
+  if (signer === undefined) return false;
   const now = unixSeconds(context.clock);
   try {
     const envelope = await signEnvelope<"redelivery">(
@@ -286,7 +283,7 @@ async function requestRedelivery(
         createdAt: now,
         expiry: now + RESULT_DELIVERY_LIFETIME_S,
       },
-      context.signer,
+      signer,
       context.domain,
     );
     await context.relays.publish(envelope, signal === undefined ? {} : { signal });

@@ -2,8 +2,9 @@ import type { Hex } from "viem";
 import { findJobLog } from "../../../chain/actions/job-logs.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
+import type { Panel } from "./panel.ts";
 import { readSavedEvidence } from "./saved-evidence.ts";
-import { buildPanel, type Panel, takeWatchedPanel } from "./settled-panel.ts";
+import { buildPanel, takeWatchedPanel } from "./settled-panel.ts";
 
 /**
  * Finds who voted with the quorum. Without that, deliveries are tried in any order.

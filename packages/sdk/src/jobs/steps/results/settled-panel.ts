@@ -2,27 +2,13 @@ import { Verdict } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { RequesterContext } from "../context.ts";
 import type { JobUpdate } from "../tracking/job-feed.ts";
-import type { SettledPanel } from "./deliveries.ts";
-
-/** A settled panel, and where it came from. */
-export type Panel = SettledPanel & {
-  /** The block of the settlement. */
-  readonly settledAt: number;
-  /** The block of the opening, if it had to be searched. */
-  readonly openedAt?: number;
-  /** Whether it was read from the job's saved evidence. */
-  readonly isSaved?: true;
-};
+import type { Panel } from "./panel.ts";
 
 const MAX_REMEMBERED = 1_024;
 
-const watched = new WeakMap<RequesterContext, Map<Hex, Panel | "pruned">>();
-
 /** Keeps what a watch saw of a settlement, which saves the next `readPanel` its search. */
 export function rememberPanel(context: RequesterContext, jobId: Hex, { facts, settledIn }: JobUpdate): void {
-  const panels = watched.get(context) ?? new Map<Hex, Panel | "pruned">();
-  watched.set(context, panels);
-
+  const { panels } = context.steps;
   if (panels.size >= MAX_REMEMBERED) panels.clear();
   const isPruned = facts?.settled === undefined || settledIn === undefined;
   panels.set(
@@ -33,8 +19,8 @@ export function rememberPanel(context: RequesterContext, jobId: Hex, { facts, se
 
 /** Returns what a watch saw of a settlement, once. */
 export function takeWatchedPanel(context: RequesterContext, jobId: Hex): Panel | "pruned" | undefined {
-  const seen = watched.get(context)?.get(jobId);
-  watched.get(context)?.delete(jobId);
+  const seen = context.steps.panels.get(jobId);
+  context.steps.panels.delete(jobId);
   return seen;
 }
 

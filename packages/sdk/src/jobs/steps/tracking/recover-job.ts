@@ -10,7 +10,7 @@ import {
 import { type Address, bytesToHex, type Hex } from "viem";
 import { findOpening, findOpenings, type JobLog } from "../../../chain/actions/job-logs.ts";
 import { read } from "../../../chain/reading/read.ts";
-import type { RequesterContext } from "../context.ts";
+import { listSecrets, type RequesterContext } from "../context.ts";
 import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
 import type { JobRecord } from "../storage/record.ts";
 
@@ -40,7 +40,7 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
     throw new FatalError(
       "JOB_UNKNOWN",
       "The key store holds no keys of job " +
-        `${jobId}${context.secrets.length === 0 ? "" : ", and they can't be recovered from this wallet"}. ` +
+        `${jobId}${listSecrets(context).length === 0 ? "" : ", and they can't be recovered from this wallet"}. ` +
         "Use the key store that requested it. Without its keys, the result can't be decrypted.",
       { details: { jobId } },
     );
@@ -103,7 +103,7 @@ async function rebuildRecord(
   // The ID is the request's hash, so an RPC endpoint can't forge the request.
   if (jobIdOf(request, domain) !== jobId.toLowerCase()) return undefined;
 
-  for (const secret of [...context.secrets, publicSecret]) {
+  for (const secret of [...listSecrets(context), publicSecret]) {
     const { packageKey, encryption } = await deriveJobKeys(secret, request.nonce, domain);
     if (encryption.publicKey !== request.encryptionKey.toLowerCase()) continue;
 
