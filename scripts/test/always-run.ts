@@ -4,7 +4,7 @@
 export const ALWAYS_RUN: Readonly<Record<string, readonly RegExp[]>> = {
   payments: [
     /^(solidity|unit (agent|chain|cli|core|sdk))$/,
-    /^test\/integration\/(agent|attacks|contracts|differential|domain|queries|sdk|workflows)\//,
+    /^test\/integration\/(agent|attacks|contracts|differential|domain|queries|sdk|stores|workflows)\//,
     /^test\/integration\/chain\/outbox/,
     /^test\/integration\/cli\/(batches|external-accounts|pruned|python-versions|second-panel|shared-connection)\./,
     /^test\/integration\/cluster\/runs\./,

@@ -43,6 +43,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration queries": { tier: "core", after: ["compile"] },
   "integration sdk": { tier: "core", after: ["compile"] },
   "integration sdk/saved-runs": { tier: "core" },
+  "integration stores": { tier: "core" },
   "integration workflows": { tier: "core" },
 
   // Verdicts.

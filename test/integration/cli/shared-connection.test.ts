@@ -1,11 +1,11 @@
 // The command line and `connect` with one account and one state folder.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { rmSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { after, before, describe, type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core/internal";
 import { approveToken } from "@quorate/sdk/actions";
-import type { RunEvent } from "@quorate/sdk/internal/jobs";
+import { type RunEvent, resumeRun } from "@quorate/sdk/internal/jobs";
 import { type Connection, type ConnectOptions, connect } from "@quorate/sdk/node";
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
@@ -89,6 +89,30 @@ describe("one account in one state folder", () => {
 
     const { jobId } = await (await open()).runJob(job, withoutPaying);
     assert.ok(jobId.startsWith(id));
+  });
+
+  test("a connection finishes a command's run, and a command the same call of a connection", async (t) => {
+    const { context, open, quorate } = await createHome(t);
+    const program = join(context.home, "..", `${basename(context.home)}.js`);
+    writeFileSync(program, "print(6 * 7)");
+    t.after(() => rmSync(program));
+    await quorate("trust", "add", ...market.providers);
+
+    const { jobId } = JSON.parse(await quorate("--json", "job", "request", program, "--price", "1"));
+    await quorate("job", "open", jobId, "--yes");
+    const backend = await open();
+    assert.equal((await resumeRun(backend.client, jobId, withoutPaying)).text, "42\n");
+
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+    await assert.rejects(backend.runJob({ program, maxPrice: "1", label: "sum" }, { signal: stop.signal, onEvent }));
+    assert.equal(await quorate("job", "run", program, "--price", "1", "--label", "sum", "--yes"), "42\n");
+
+    const { jobs } = JSON.parse(await quorate("--json", "job", "list"));
+    assert.deepEqual(
+      jobs.map(({ source, stage }: Record<string, string>) => `${source} ${stage}`),
+      ["undefined settled", "sdk settled"],
+    );
   });
 
   test("job cancel withdraws a backend's unpaid request", async (t) => {

@@ -306,13 +306,11 @@ describe("connect", () => {
     assert.deepEqual(readdirSync(home), []);
   });
 
-  it("warns if the wallet can't provide a key for the store, unless there's a passphrase", async (t) => {
+  it("needs a passphrase if the wallet can't provide a key for the store", async (t) => {
     const account = privateKeyToAccount(market.privateKey);
     let count = 0;
     const wallet = markSignaturesPrivate(toAccount({ ...account, signTypedData: async () => `0x0${++count}` }));
-    const seen: string[] = [];
-    await open(t, { wallet, onWarning: (message) => seen.push(message) });
-    assert.match(seen.join(), /aren't encrypted/);
+    await assert.rejects(open(t, { wallet }), { code: "STORE_NEEDS_PASSPHRASE" });
     await open(t, { wallet, passphrase: "secret" });
     assert.equal(count, 2);
   });

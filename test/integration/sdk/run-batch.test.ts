@@ -374,12 +374,6 @@ describe("simultaneous runJob calls", { timeout: 600_000 }, () => {
     assert.deepEqual([text, await canceling], ["7\n", "JOB_ALREADY_PAID"]);
   });
 
-  it("share a run if they have the same id", async (t) => {
-    const { client, countOpened } = await setUp(t, 3, []);
-    const outputs = await Promise.all([1, 2, 3].map(() => runJob(client, { ...print(7), id: "invoice" })));
-    assert.deepEqual([outputs.map(({ text }) => text).join(""), await countOpened()], ["7\n7\n7\n", 1]);
-  });
-
   it("pay once each after a crash that left their shared transaction in one record", async (t) => {
     const { client, countOpened } = await setUp(t, 3, []);
     const jobs = [1, 2].map((number) => ({ ...print(number), localRun: false }));

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
-import { jobMarketAbi } from "@quorate/abi";
 import { FailureCause, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { checkCertificate } from "@quorate/sdk";
-import { approveToken, getFunds } from "@quorate/sdk/actions";
+import { approveToken } from "@quorate/sdk/actions";
 import {
   cancelJob,
   createJobClient,
@@ -13,7 +12,6 @@ import {
   getPeriod,
   type JobClientOptions,
   listRuns,
-  memoryRunStore,
   openRequestedJob,
   type Run,
   type RunEvent,
@@ -24,13 +22,10 @@ import {
   runSeries,
   startRun,
 } from "@quorate/sdk/internal/jobs";
-import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
-import { getAbiItem } from "viem";
 import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
-import { scriptedProviders } from "./scripted-provider.ts";
-import { type Behavior, serveWithFaults } from "./serve-jobs.ts";
+import { abortAt, setUpMarket } from "./memory-market.ts";
+import type { Behavior } from "./serve-jobs.ts";
 
 const RIGHT = "forty-two\n";
 
@@ -41,65 +36,8 @@ before(async () => {
 });
 after(() => chain.stop());
 
-/** A market of its own providers, so that no test inherits another's probation. */
-async function setUp(t: TestContext, behaviors: readonly Behavior[], changes: Partial<JobClientOptions> = {}) {
-  const snapshot = await chain.test.snapshot();
-  const relays = memoryRelays(chain.domain);
-  const providers = await scriptedProviders(
-    chain,
-    relays,
-    behaviors.map((_, index) => index + 2),
-  );
-  const stop = new AbortController();
-  const serving = serveWithFaults(chain, relays, providers, behaviors, stop.signal);
-  t.after(async () => {
-    stop.abort();
-    await serving;
-    await chain.test.revert({ id: snapshot });
-  });
-  const addresses = providers.map(({ address }) => address);
-  const client = createJobClient({
-    client: chain.client(1),
-    relays,
-    keyStore: memoryKeyStore(),
-    runStore: memoryRunStore(),
-    trustPolicy: parseTrustPolicy({ version: 1, allow: addresses.map((provider) => ({ provider })) }),
-    pollIntervalMs: 50,
-    selfHelp: "off",
-    ...changes,
-  });
-  const getMoney = async () => {
-    const { free, wallet } = await getFunds(client.client, { token: chain.token, account: chain.account(1).address });
-    return free + wallet;
-  };
-  const atFirst = await getMoney();
-  const event = getAbiItem({ abi: jobMarketAbi, name: "JobOpened" });
-  const parameters: RunParameters = {
-    package: smallPackage().package,
-    options: jobOptions(chain, { setVotes: false }),
-  };
-  return {
-    client,
-    relays,
-    addresses,
-    parameters,
-    getSpent: async () => atFirst - (await getMoney()),
-    getPanels: async () =>
-      (await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true })).map(
-        ({ args }) => args.places.map(({ provider }) => addresses.indexOf(provider)).sort(),
-      ),
-  };
-}
-
-/** Options that abort a call at the nth event of a type. */
-function abortAt(type: RunEvent["type"], nth = 1) {
-  const stop = new AbortController();
-  let seen = 0;
-  return {
-    signal: stop.signal,
-    onEvent: (event: RunEvent) => void (event.type === type && ++seen === nth && stop.abort()),
-  };
-}
+const setUp = (t: TestContext, behaviors: readonly Behavior[], changes?: Partial<JobClientOptions>) =>
+  setUpMarket(chain, t, behaviors, changes);
 
 describe("runJob", () => {
   it("pays one honest panel after one confirmation, and returns a result that the local run verified", async (t) => {
@@ -318,21 +256,6 @@ describe("runJob", () => {
     await assert.rejects(runJob(client, parameters), { code: "RESULT_WRONG" });
   });
 
-  it("never pays for a first or second request that was replaced", async (t) => {
-    const { client, parameters, getPanels } = await setUp(t, ["41", "41", "41", RIGHT, RIGHT]);
-    const once = { ...parameters, id: "invoice 7" };
-    const first = (await startRun(client, once)).attempts[0]?.jobId ?? "0x";
-    await assert.rejects(runJob(client, once, abortAt("requested", 2)));
-    const { jobId, run } = await runJob(client, once);
-    assert.equal(run.replaced?.length, 2);
-    assert.equal(run.replaced[0], first);
-    for (const replaced of run.replaced) {
-      await assert.rejects(openRequestedJob(client, replaced), { code: "JOB_REPLACED", message: new RegExp(jobId) });
-      assert.equal((await resumeRun(client, replaced)).jobId, jobId);
-    }
-    assert.equal((await getPanels()).length, 2);
-  });
-
   it("gives a split job to five providers, also without a local run", async (t) => {
     const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
     const { text, verified } = await runJob(client, { ...parameters, localRun: false });
@@ -398,39 +321,6 @@ describe("runJob", () => {
     const { client, parameters } = await setUp(t, [liar, liar, liar, RIGHT, RIGHT]);
     const { text, dishonest } = await runJob(client, { ...parameters, localRun: false }, { deliveryTimeoutMs: 2_000 });
     assert.deepEqual([text, dishonest.length], [RIGHT, 3]);
-  });
-
-  it("continues after a stop at every kind of event, and pays each panel once", async (t) => {
-    const { client, parameters, getPanels, getSpent } = await setUp(t, ["41", "41", RIGHT, RIGHT, RIGHT, RIGHT]);
-    const seen = new Set<string>();
-    let panel = 1;
-    const onEvent = (event: RunEvent) => {
-      if (event.type === "secondPanel") panel = 2;
-      const step = `${panel} ${event.type}`;
-      if (seen.has(step)) return;
-      seen.add(step);
-      throw new Error("stopped");
-    };
-    const onResult = () => onEvent({ type: "result" } as never);
-    let output: Awaited<ReturnType<typeof runJob>> | undefined;
-    while (output === undefined)
-      output = await runJob(client, parameters, { onEvent, onResult }).catch(
-        (error) => void assert.equal(error.message, "stopped"),
-      );
-    for (const step of ["1 requested", "1 opened", "1 settled", "2 requested", "2 selected", "2 opened", "2 result"])
-      assert.ok(seen.has(step), step);
-    assert.deepEqual([output.text, (await getPanels()).length, output.cost], [RIGHT, 2, await getSpent()]);
-  });
-
-  it("starts a new job after a finished one, unless both calls have one id", async (t) => {
-    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
-    assert.notEqual((await runJob(client, parameters)).jobId, (await runJob(client, parameters)).jobId);
-    const named = { ...parameters, id: "March" };
-    assert.equal((await runJob(client, named)).jobId, (await runJob(client, named)).jobId);
-    await assert.rejects(runJob(client, { ...named, package: smallPackage("print(1)").package }), {
-      code: "RUN_ID_REUSED",
-    });
-    assert.equal((await getPanels()).length, 3);
   });
 
   it("pays nothing for an empty result, unless the local run is off", async (t) => {
@@ -517,21 +407,5 @@ describe("runSeries", () => {
     await assert.rejects(call(), { code: "RESULT_WRONG" });
     assert.equal((await call()).done.length, 1);
     assert.deepEqual((await getPanels()).map(String), ["0,1,2", "3,4,5"]);
-  });
-
-  it("doesn't pay again when a certificate couldn't be saved, and requests nothing beyond the budget", async (t) => {
-    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
-    const from = daysAgo(1);
-    const getJob = async (period: string) => (period === from ? parameters : undefined);
-    const series = { id: "daily", every: "day", from, budget: 4n * PRICE, getJob } as const;
-    await assert.rejects(runSeries(client, { ...series, budget: PRICE }, { onCertificate() {} }), {
-      code: "BUDGET_EXCEEDED",
-    });
-    await assert.rejects(
-      runSeries(client, series, { onCertificate: () => Promise.reject(new Error("disk full")) }),
-      /disk full/,
-    );
-    assert.deepEqual((await runSeries(client, series, { onCertificate() {} })).done, [from]);
-    assert.equal((await getPanels()).length, 1);
   });
 });

@@ -16,15 +16,6 @@ async function createStore(t: TestContext) {
   return { directory, store: fileRunStore({ directory }) };
 }
 
-test("stores values by key, and lists keys by prefix", async (t) => {
-  const { directory, store } = await createStore(t);
-  for (const key of ["job-b", "job-a", "batch-a"]) await store.put(key, key);
-  await store.delete("job-b");
-  const reopened = fileRunStore({ directory });
-  assert.deepEqual(await reopened.keys("job-"), ["job-a"]);
-  assert.deepEqual([await reopened.get("job-a"), await reopened.get("job-b")], ["job-a", undefined]);
-});
-
 test("rejects keys that could choose a path", async (t) => {
   const { store } = await createStore(t);
   for (const key of ["../job", "a/b", "", "JOB", "a.b"])

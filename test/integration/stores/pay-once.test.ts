@@ -1,0 +1,167 @@
+// One suite for every store. Each call gets a client of its own, so that only the store tells it what was paid.
+import assert from "node:assert/strict";
+import { after, before, describe, it, type TestContext } from "node:test";
+import {
+  createJobClient,
+  getPeriod,
+  openRequestedJob,
+  type RunEvent,
+  type RunOutput,
+  resumeRun,
+  runBatch,
+  runJob,
+  runSeries,
+  startRun,
+} from "@quorate/sdk/internal/jobs";
+import { assertCode } from "@quorate/testkit";
+import { type Chain, PRICE, smallPackage, startChain } from "../sdk/fixture.ts";
+import { abortAt, setUpMarket } from "../sdk/memory-market.ts";
+import type { Behavior } from "../sdk/serve-jobs.ts";
+import { STORES } from "./stores.ts";
+
+const RIGHT = "forty-two\n";
+const HONEST = [RIGHT, RIGHT, RIGHT];
+
+let chain: Chain;
+before(async () => {
+  chain = await startChain("hardhat");
+  await chain.mint(chain.account(1).address, 10_000n * PRICE);
+});
+after(() => chain.stop());
+
+for (const [name, createStore] of Object.entries(STORES)) {
+  async function setUp(t: TestContext, behaviors: readonly Behavior[] = HONEST) {
+    const { client, getPanels, ...market } = await setUpMarket(chain, t, behaviors);
+    const { open, rawJobs } = await createStore(t, client.client);
+    return {
+      ...market,
+      rawJobs,
+      connect: async () => createJobClient({ ...client, ...(await open()) }),
+      countPaid: async () => (await getPanels()).length,
+    };
+  }
+
+  describe(`a store in ${name}`, () => {
+    it("shares values, lists them by prefix, and gives a lock to one holder at a time", async (t) => {
+      const { open } = await createStore(t, chain.client(1));
+      const [{ runStore: first }, { runStore: second }] = [await open(), await open()];
+      for (const key of ["job-c", "job-b", "job-a", "batch-a"]) await first.put(key, "old");
+      await second.put("job-a", "neü");
+      await second.delete("job-b");
+
+      assert.deepEqual(await first.keys("job-"), ["job-a", "job-c"]);
+      assert.deepEqual([await first.get("job-a"), await first.get("job-b")], ["neü", undefined]);
+      await assertCode(first.put("../job", ""), "RUN_KEY_INVALID");
+
+      const unlock = await first.lock("job-a");
+      assert.deepEqual([await first.lock("job-a"), await second.lock("job-a")], [undefined, undefined]);
+      await unlock?.();
+      await ((await second.lock("job-a")) ?? assert.fail("It's still locked."))();
+    });
+
+    it("continues after a stop at every kind of event, and pays each panel once", async (t) => {
+      const { connect, parameters, countPaid, getSpent } = await setUp(t, ["41", "41", RIGHT, ...HONEST]);
+      const seen = new Set<string>();
+      let panel = 1;
+      const onEvent = (event: RunEvent) => {
+        if (event.type === "secondPanel") panel = 2;
+        const step = `${panel} ${event.type}`;
+        if (seen.has(step)) return;
+        seen.add(step);
+        throw new Error("stopped");
+      };
+      const onResult = () => onEvent({ type: "result" } as never);
+
+      let output: RunOutput | undefined;
+      while (output === undefined)
+        output = await runJob(await connect(), parameters, { onEvent, onResult }).catch(
+          (error) => void assert.equal(error.message, "stopped"),
+        );
+      for (const step of ["1 requested", "1 opened", "1 settled", "2 requested", "2 selected", "2 opened", "2 result"])
+        assert.ok(seen.has(step), step);
+      assert.deepEqual([output.text, await countPaid(), output.cost], [RIGHT, 2, await getSpent()]);
+    });
+
+    it("gives calls with one id one run, at once or later, and starts a new job after a finished one without", async (t) => {
+      const { connect, parameters, countPaid } = await setUp(t);
+      const named = { ...parameters, id: "March" };
+      const clients = [await connect(), await connect()];
+      const outputs = await Promise.all([...clients, ...clients].map((client) => runJob(client, named)));
+      outputs.push(await runJob(await connect(), named));
+      assert.deepEqual([new Set(outputs.map(({ jobId }) => jobId)).size, await countPaid()], [1, 1]);
+
+      const other = { ...named, package: smallPackage("print(1)").package };
+      await assertCode(runJob(await connect(), other), "RUN_ID_REUSED");
+      for (const client of clients) await runJob(client, parameters);
+      assert.equal(await countPaid(), 3);
+    });
+
+    it("never pays for a first or second request that was replaced", async (t) => {
+      const { connect, parameters, countPaid } = await setUp(t, ["41", "41", "41", RIGHT, RIGHT]);
+      const once = { ...parameters, id: "invoice 7" };
+      const first = (await startRun(await connect(), once)).attempts[0]?.jobId;
+      await assert.rejects(runJob(await connect(), once, abortAt("requested", 2)));
+
+      const client = await connect();
+      const { jobId, run } = await runJob(client, once);
+      assert.deepEqual([run.replaced?.length, run.replaced?.[0]], [2, first]);
+      for (const replaced of run.replaced ?? []) {
+        await assert.rejects(openRequestedJob(client, replaced), { code: "JOB_REPLACED", message: new RegExp(jobId) });
+        assert.equal((await resumeRun(client, replaced)).jobId, jobId);
+      }
+      assert.equal(await countPaid(), 2);
+    });
+
+    it("doesn't pay for a period again whose certificate couldn't be saved, or beyond its budget", async (t) => {
+      const { connect, parameters, countPaid } = await setUp(t);
+      const from = getPeriod("day", Date.now() - 86_400_000);
+      const getJob = async (period: string) => (period === from ? parameters : undefined);
+      const series = { id: "daily", every: "day", from, budget: 4n * PRICE, getJob } as const;
+      const run = async (onCertificate = async () => {}, budget: bigint = series.budget) =>
+        runSeries(await connect(), { ...series, budget }, { onCertificate });
+
+      await assertCode(run(undefined, PRICE), "BUDGET_EXCEEDED");
+      await assert.rejects(
+        run(() => Promise.reject(new Error("disk full"))),
+        /disk full/,
+      );
+      assert.deepEqual([(await run()).done, await countPaid()], [[from], 1]);
+    });
+
+    it("has no key in the clear, and counts a job as paid whose record it can't unlock or has lost", async (t) => {
+      const { connect, parameters, countPaid, rawJobs } = await setUp(t);
+      const batch = { ...parameters, tasks: [{}] };
+      const stop = new AbortController();
+      await assert.rejects(runJob(await connect(), parameters, abortAt("opened")));
+      const onProgress = ({ opened }: { opened: readonly unknown[] }) => void (opened.length > 0 && stop.abort());
+      await assert.rejects(runBatch(await connect(), batch, { signal: stop.signal, onProgress }));
+
+      const assertUnpaid = async (): Promise<void> => {
+        const confirm = () => assert.fail("It asks to pay again.");
+        await assert.rejects(runJob(await connect(), parameters, { confirm }), { code: /^(KEY_STORE_|JOB_UNKNOWN)/ });
+        await runBatch(await connect(), batch, { confirm }).catch(({ code }) =>
+          assert.match(code, /^(KEY_STORE_|JOB_UNKNOWN)/),
+        );
+        assert.equal(await countPaid(), 2);
+      };
+
+      const records = await (await connect()).keyStore.list();
+      const stored = await Promise.all(
+        records.map(async ({ jobId }) => (await rawJobs.get(jobId)) ?? assert.fail(jobId)),
+      );
+      for (const { packageKey, encryptionPrivateKey } of records)
+        assert.doesNotMatch(stored.join(), new RegExp(`${packageKey.slice(2)}|${encryptionPrivateKey.slice(2)}`));
+
+      // Under each other's ID, neither can be decrypted.
+      for (const [index, { jobId }] of records.entries()) await rawJobs.put(jobId, stored[1 - index] as string);
+      await assertUnpaid();
+      assert.equal(await rawJobs.get(records[0]?.jobId as string), stored[1]);
+
+      for (const { jobId } of records) await rawJobs.delete(jobId);
+      await assertUnpaid();
+
+      for (const [index, { jobId }] of records.entries()) await rawJobs.put(jobId, stored[index] as string);
+      assert.deepEqual([(await runJob(await connect(), parameters)).text, await countPaid()], [RIGHT, 2]);
+    });
+  });
+}
