@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withHonestMarket } from "../../lib/honest-market.ts";
 import type { ScenarioOptions } from "../scenario.ts";
+import { finishLeftRuns } from "../upgrade/left-runs.ts";
 import { finishPaidRuns } from "../upgrade/paid-runs.ts";
 import { LAST_RELEASE } from "../upgrade/release.ts";
 import { upgradeServers } from "../upgrade/servers.ts";
@@ -24,6 +25,9 @@ export async function run({ isSmoke, say }: ScenarioOptions): Promise<void> {
   await withHonestMarket(async (site) => {
     const runs = await finishPaidRuns(site, { earlier, today });
     say(`Finished ${runs} runs that ${LAST_RELEASE.version} had paid for, and paid nothing more.`);
+
+    await finishLeftRuns(site.market, { earlier, today });
+    say("Finished its unpaid, paid and half-finished runs in the command line, a folder and PostgreSQL.");
 
     const upgrade = await upgradeServers(site, { from: earlier.command, isSmoke });
     console.log(JSON.stringify({ upgrade }));

@@ -2,15 +2,13 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { jobMarketAbi } from "@quorate/abi";
 import type { BatchRequest, JobRequest } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { createFaucet } from "../../../packages/devnet/src/faucet.ts";
 import { dollars } from "../../../packages/devnet/src/organizations.ts";
-import { quorate } from "../../../test/e2e/cli/quorate.ts";
 import type { HonestMarket } from "../../lib/honest-market.ts";
-import type { Report, RequesterSettings } from "./requester-process.ts";
-import type { Version } from "./versions.ts";
+import { countPayments } from "./left-runs.ts";
+import { runRequester, type Version } from "./versions.ts";
 
 const SUM = `// Adds up files like Sales 2026.csv
 import fs from "node:fs";
@@ -91,15 +89,8 @@ export async function finishPaidRuns(
     batch: BATCH,
   };
 
-  const start = async ({ requester: [program, ...args] }: Version, crashes: boolean): Promise<Report> => {
-    const settings = JSON.stringify({ ...shared, crashes } satisfies RequesterSettings);
-    const { code, stdout, stderr } = await quorate([...args, settings], { program, cwd: project });
-    assert.ok(code === (crashes ? 137 : 0) && stdout.length > 0, `The requester ended with ${code}: ${stderr}`);
-    return JSON.parse(stdout.toString());
-  };
-
-  const paid = await start(earlier, true);
-  const finished = await start(today, false);
+  const paid = await runRequester(earlier, { ...shared, crashes: true }, project);
+  const finished = await runRequester(today, { ...shared, crashes: false }, project);
   for (const [index, { result, isNamed = false }] of cases.entries()) {
     const expected = { jobId: paid.jobs[index]?.jobId, verified: true, wasNamed: isNamed };
     assert.partialDeepStrictEqual(finished.jobs[index], expected);
@@ -107,13 +98,7 @@ export async function finishPaidRuns(
   }
   assert.deepEqual(finished.batch, { jobs: paid.batch?.jobs, texts: ["11\n", null], problems: ["BATCH_OUTDATED"] });
 
-  const payments = await client.getContractEvents({
-    address: deployment.market,
-    abi: jobMarketAbi,
-    eventName: "JobOpened",
-    args: { requester: account },
-    fromBlock: 0n,
-  });
-  assert.equal(payments.length, cases.length + 1, "each call is paid for once");
-  return payments.length;
+  const payments = await countPayments(market, account);
+  assert.equal(payments, cases.length + 1, "each call is paid for once");
+  return payments;
 }

@@ -1,16 +1,18 @@
-// A backend that runs its jobs at once. Arguments: the SDK to import, and its settings as JSON.
+// A backend that runs its jobs at once. Arguments: the SDK and the PostgreSQL store to import, and its settings as JSON.
 import type { BatchRequest, JobRequest } from "@quorate/sdk";
 import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 
-/** Its second argument. */
+/** Its last argument. */
 export type RequesterSettings = {
   readonly network: string;
   readonly home: string;
+  /** The URL of a shared store. */
+  readonly database?: string | undefined;
   readonly privateKey: Hex;
   readonly jobs: readonly JobRequest[];
   readonly batch?: BatchRequest;
-  /** Kills itself once it has paid for every job and the batch's first, and takes no result until then. */
+  /** Kills itself once it has paid for the batch's first job and every other but `unpaid`, and takes no result. */
   readonly crashes: boolean;
 };
 
@@ -33,10 +35,12 @@ export type Report = { readonly jobs: readonly JobReport[]; readonly batch?: Bat
 
 type Failure = { readonly code: string; readonly details: { readonly ids: string } };
 
-const [sdk = "", settings = ""] = process.argv.slice(2);
-const { network, home, privateKey, jobs, batch, crashes }: RequesterSettings = JSON.parse(settings);
+const [sdk = "", postgres = "", settings = ""] = process.argv.slice(2);
+const { network, home, database, privateKey, jobs, batch, crashes }: RequesterSettings = JSON.parse(settings);
 const { connect }: typeof import("@quorate/sdk/node") = await import(sdk);
-const quorate = await connect({ network, home, wallet: privateKeyToAccount(privateKey) });
+const { postgresStore }: typeof import("@quorate/postgres") = await import(postgres);
+const store = database === undefined ? undefined : postgresStore(database);
+const quorate = await connect({ network, home, store, wallet: privateKeyToAccount(privateKey) });
 
 function pay(job: JobRequest): Promise<JobReport> {
   return new Promise((resolve, reject) => {
@@ -44,6 +48,7 @@ function pay(job: JobRequest): Promise<JobReport> {
       onEvent(event) {
         if (event.type === "opened") resolve({ jobId: event.jobId });
       },
+      confirm: ({ jobId }) => job.id !== "unpaid" || new Promise(() => resolve({ jobId })),
       onResult: () => new Promise(() => {}),
     });
     running.catch(reject);

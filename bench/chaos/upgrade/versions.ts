@@ -1,13 +1,16 @@
 // The command and the SDK of the last release or of this checkout: from its sources, or installed as users have it.
+import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { packPackages } from "../../../scripts/pack.ts";
+import { quorate } from "../../../test/e2e/cli/quorate.ts";
 import { getOldestNode, installWithNpm, run } from "../../../test/integration/pack/install.ts";
 import { buildOnce } from "../../../test/integration/pack/packed.ts";
 import { checkOutRelease, extractRelease, LAST_RELEASE } from "./release.ts";
+import type { Report, RequesterSettings } from "./requester-process.ts";
 
 /** How to run a version. */
 export type Version = {
@@ -24,8 +27,21 @@ export async function fromSources(version: "released" | "today"): Promise<Versio
   const folder = version === "today" ? root : await checkOutRelease();
   return {
     command: join(folder, "scripts/quorate.ts"),
-    requester: [process.execPath, REQUESTER, join(folder, "packages/sdk/src/node.ts")],
+    requester: [
+      process.execPath,
+      REQUESTER,
+      join(folder, "packages/sdk/src/node.ts"),
+      join(folder, "packages/postgres/src/index.ts"),
+    ],
   };
+}
+
+/** Runs `requester-process.ts` with a version's SDK. */
+export async function runRequester(version: Version, settings: RequesterSettings, cwd?: string): Promise<Report> {
+  const [program, ...args] = version.requester;
+  const { code, stdout, stderr } = await quorate([...args, JSON.stringify(settings)], { program, ...(cwd && { cwd }) });
+  assert.ok(code === (settings.crashes ? 137 : 0) && stdout.length > 0, `The requester ended with ${code}: ${stderr}`);
+  return JSON.parse(stdout.toString());
 }
 
 /** Installs a version's tarball into a new project. Its SDK runs on the oldest supported Node.js. */
@@ -40,7 +56,7 @@ export async function installVersion(version: "released" | "today", project: str
   writeFileSync(script, stripTypeScriptTypes(readFileSync(REQUESTER, "utf8")));
   return {
     command: join(project, "node_modules/.bin/quorate"),
-    requester: [getOldestNode(), script, "quorate/sdk"],
+    requester: [getOldestNode(), script, "quorate/sdk", "quorate/postgres"],
   };
 }
 
