@@ -68,7 +68,11 @@ function openHome(folder: string, name: string): Context {
 /** Migrates the selected account's jobs as a command does. Their chain is gone, so its first block is made up. */
 async function migrate(context: Context) {
   const { network } = context.network();
-  const reader = { chainId: network.chainId, market: network.market, public: { getBlock: async () => ({ hash: testHash(1) }) } as never };
+  const reader = {
+    chainId: network.chainId,
+    market: network.market,
+    public: { getBlock: async () => ({ hash: testHash(1) }) } as never,
+  };
   const folder = await locateAccountFolder(join(context.home, "sdk"), reader, {
     ...network,
     account: context.address(),

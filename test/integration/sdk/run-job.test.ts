@@ -15,7 +15,6 @@ import {
   openRequestedJob,
   type Run,
   type RunEvent,
-  type RunParameters,
   type RunProposal,
   resumeRun,
   runJob,
@@ -23,7 +22,7 @@ import {
   startRun,
 } from "@quorate/sdk/internal/jobs";
 import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
-import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
+import { type Chain, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { abortAt, setUpMarket } from "./memory-market.ts";
 import type { Behavior } from "./serve-jobs.ts";
 

@@ -138,9 +138,9 @@ async function continuePaid(
 }
 
 /** If even its own call can't get a run's result, the next such call pays for a new job. */
-async function endIfExpired({ state, context, save }: JobSession, error: unknown): Promise<never> {
+async function endIfExpired({ state, client, save }: JobSession, error: unknown): Promise<never> {
   if (isQuorateError(error, "RESULT_EXPIRED")) {
-    state.finishedAt ??= context.clock.now();
+    state.finishedAt ??= client.clock.now();
     await save();
   }
   throw error;

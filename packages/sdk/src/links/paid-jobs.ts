@@ -109,8 +109,7 @@ export function getJobTag(
 async function findFirstBlock(client: JobClient, opened: OpenedLink): Promise<number> {
   const { public: reader } = client.client;
   const { requester: address } = opened.announcement;
-  const { block = client.fromBlock, nonce = 0 } =
-    (await readAnnounced(client.runStore, opened)) ?? {};
+  const { block = client.fromBlock, nonce = 0 } = (await readAnnounced(client.runStore, opened)) ?? {};
 
   const { number: head } = await getBlockHead(client.client);
   const at = { address, blockNumber: BigInt(head) };
