@@ -201,7 +201,7 @@ async function resolveKeys(
     requester,
     secret,
     noncePrefix,
-  }: Pick<RequestOptions, "secret"> & { requester: Address; noncePrefix?: bigint | undefined },
+  }: Pick<RequesterContext, "secret"> & { requester: Address; noncePrefix?: bigint | undefined },
 ): Promise<{ readonly prepared: PreparedPackage; readonly encryption: EncryptionKeyPair; readonly nonce: bigint }> {
   const { domain } = context;
   let unique = randomNonce();
