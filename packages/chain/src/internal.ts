@@ -32,7 +32,7 @@ export { applyUpdate } from "./memory-store.ts";
 export { findQuorateError, type QuorumReadResult, quorumRead, quorumReadWith } from "./quorum-read.ts";
 export { quorumTransport } from "./quorum-transport.ts";
 export { readOpStackFee } from "./rollup-fees.ts";
-export { redactOwnUrl } from "./rpc/redact.ts";
+export { redactError, redactOwnUrl } from "./rpc/redact.ts";
 export { getFailoverClient, isEndpointLate, lightRpcTransport, rpcEndpoints } from "./rpc/transport.ts";
 export {
   classifyBroadcastError,

@@ -197,8 +197,9 @@ test("prints no RPC endpoint's key, even from a mistyped URL", async () => {
     await call(["network", "list"], state),
   ];
   const refused = await call(["network", "verify-bytecode", "--rpc", "wss://127.0.0.1:9/Key12345"], state);
+  const misspelled = await call(["network", "add", "b", "--rcp=http://127.0.0.1:9/Key12345"], state);
   assert.deepEqual([added.value.rpc, listed.code, refused.code], [["127.0.0.1:9"], 0, 2]);
-  assert.doesNotMatch(JSON.stringify([added, listed, refused]), /Key12345/);
+  assert.doesNotMatch(JSON.stringify([added, listed, refused, misspelled]), /Key12345/);
 });
 
 test("reports each corrupt file in a state folder", async () => {

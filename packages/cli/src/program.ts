@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { FatalError } from "@quorate/core";
+import { FatalError, hideUrlKeys } from "@quorate/core/internal";
 import { Argument, Command, CommanderError } from "commander";
 import { backupCommands } from "./commands/backup.ts";
 import { redirectOutput } from "./framework/action.ts";
@@ -208,7 +208,7 @@ export async function run(given: readonly string[], create: (json: boolean) => O
     }
 
     const path = error instanceof UsageError ? error.path : "quorate";
-    const what = await describeMisuse(error, path);
+    const what = hideUrlKeys(await describeMisuse(error, path));
     const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${getUsageAdvice(error, argv)} See: ${path} --help`);
     failure(misuse);
     return getExitCode(misuse);

@@ -120,7 +120,7 @@ export { readTaskResults, type TaskResult } from "./packaging/task-results.ts";
 export { isAmount, MAX_AMOUNT, shareOf } from "./parsing/amounts.ts";
 export { canonicalJson, readJson } from "./parsing/canonical-json.ts";
 export { dayReadings, hasShortYear, localDay, readDay } from "./parsing/date-input.ts";
-export { endpointName } from "./parsing/endpoint-name.ts";
+export { endpointName, hideUrlKeys } from "./parsing/endpoint-name.ts";
 export { fromBase64Url, fromLinkPart, toBase64Url, toDenseLinkPart, toLinkPart } from "./parsing/link-part.ts";
 export {
   isSameUnit,

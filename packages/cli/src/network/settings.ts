@@ -16,6 +16,7 @@ import {
   type Address,
   endpointName,
   FatalError,
+  hideUrlKeys,
   type NodeLimits,
   RetryableError,
   readNumber,
@@ -232,7 +233,7 @@ export function parseNetworkName(name: string): string {
   if (!NETWORK_NAME.test(name)) {
     throw new FatalError(
       "USAGE_NETWORK",
-      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
+      `"${hideUrlKeys(name)}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
     );
   }
   return name;

@@ -14,3 +14,11 @@ export function endpointName(url: string): string {
     at < labels.length - ownLabels && !label.split("-").every((part) => PLAIN_PART.test(part));
   return labels.map((label, at) => (mayBeKey(label, at) ? "…" : label)).join(".");
 }
+
+/** Cuts each URL in a text down to its scheme and its {@link endpointName}. */
+export function hideUrlKeys(text: string): string {
+  return text.replace(/\b(https?|wss?):\/\/[^\s"'<>]+/gi, (url, scheme: string) => {
+    const bare = `${scheme}://${endpointName(url)}`;
+    return url.replace(/\/$/, "").toLowerCase() === bare.toLowerCase() ? url : `${bare}/…`;
+  });
+}

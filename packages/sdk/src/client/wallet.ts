@@ -1,5 +1,5 @@
 import { rpcTransport } from "@quorate/chain";
-import { redactOwnUrl } from "@quorate/chain/internal";
+import { redactError } from "@quorate/chain/internal";
 import {
   FatalError,
   hasPrivateSignatures,
@@ -83,10 +83,17 @@ export async function connectDirectory(
 }
 
 /** The wallet's own endpoint, whose URL may hold a key. */
-function toTransport(own: Parameters<typeof custom>[0]): Transport {
-  const request = (...call: unknown[]) =>
-    own.request(...call).catch((error: unknown) => Promise.reject(redactOwnUrl(error)));
+function toTransport(own: WalletClient): Transport {
+  const request = (call: never, options: never): Promise<unknown> =>
+    own.request(call, options).catch((error: unknown) => Promise.reject(redactUrls(error, own)));
   return custom({ request }, { retryCount: 0 });
+}
+
+function redactUrls(error: unknown, { transport }: Pick<WalletClient, "transport">): unknown {
+  // viem's `fallback` has several.
+  const all: readonly { value?: { url?: unknown } }[] = [{ value: transport }, ...(transport?.transports ?? [])];
+  for (const { value } of all) if (typeof value?.url === "string") redactError(error, value.url);
+  return error;
 }
 
 function endpointMissing(): FatalError {
@@ -115,10 +122,11 @@ async function inspectWallet(wallet: Wallet): Promise<{ account?: LocalAccount; 
   );
 }
 
-async function getChainId(client: { getChainId(): Promise<number> }, what: string): Promise<number> {
+async function getChainId(client: Pick<WalletClient, "getChainId" | "transport">, what: string): Promise<number> {
   try {
     return await client.getChainId();
   } catch (cause) {
+    redactUrls(cause, client);
     throw new RetryableError(
       "NODE_UNREACHABLE",
       `Can't reach the chain through the ${what}. Check its URL, and that it's running.${listAnswers(cause)}`,

@@ -1,23 +1,10 @@
-import { endpointName, QuorateError } from "@quorate/core/internal";
+import { hideUrlKeys, QuorateError } from "@quorate/core/internal";
 
 /** Names of fields whose values never reach a log; compared without case, `-` and `_`. */
 const secretNames =
   /^(.*(privatekey|secret|passphrase|password|mnemonic|apikey|credential|keywrap|salts?|packagekey|contentkey|resultkey|leafkey|seed|seedphrase)|authorization|cookie|pass|pwd|raw|rawtransaction|plaintext|opening|preimage)$/;
 const hidden = "[redacted]";
 const maxDepth = 8;
-
-function withoutUrls(text: string): string {
-  return text.replace(/\b(https?|wss?):\/\/[^\s"'<>]+/gi, (url, scheme: string) => {
-    try {
-      const parsed = new URL(url);
-      const bare = parsed.pathname === "/" && parsed.search === "" && parsed.username + parsed.password === "";
-      const name = endpointName(url);
-      return bare && !name.includes("…") ? url : `${scheme}://${name}/…`;
-    } catch {
-      return hidden;
-    }
-  });
-}
 
 /**
  * Makes a value safe to log. It replaces secrets by field name, strips credentials from URLs and breaks cycles. Bigints
@@ -28,7 +15,7 @@ export function redact(value: unknown): unknown {
 }
 
 function clean(value: unknown, depth: number, above: Set<object>): unknown {
-  if (typeof value === "string") return withoutUrls(value);
+  if (typeof value === "string") return hideUrlKeys(value);
   if (typeof value === "bigint") return value.toString();
   if (typeof value === "function" || typeof value === "symbol") return `[${typeof value}]`;
   if (typeof value !== "object" || value === null) return value;
@@ -62,7 +49,7 @@ function cleanError(error: Error, depth: number, above: Set<object>): unknown {
     name: error.name,
     ...(typeof code === "string" || typeof code === "number" ? { code } : {}),
     // viem appends request bodies, including raw transactions, to its messages. The first line is enough.
-    message: withoutUrls(error instanceof QuorateError ? error.message : (error.message.split("\n")[0] ?? "")),
+    message: hideUrlKeys(error instanceof QuorateError ? error.message : (error.message.split("\n")[0] ?? "")),
     ...(error instanceof QuorateError && error.details !== undefined
       ? { details: clean(error.details, depth + 1, above) }
       : {}),

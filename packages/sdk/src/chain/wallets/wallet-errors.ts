@@ -1,3 +1,4 @@
+import { redactOwnUrl } from "@quorate/chain/internal";
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 import type { WalletClient } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
@@ -28,6 +29,7 @@ export function walletDeclined(cause: unknown): FatalError {
 
 /** Converts what a wallet threw when it was asked to send. Only a definite refusal says that nothing was sent. */
 export function toWalletError(what: "transaction" | "calls", cause: unknown): QuorateError {
+  redactOwnUrl(cause);
   const verdict = classifyWalletError(cause);
   if (verdict === "declined") return walletDeclined(cause);
   if (getRevertData(cause) !== undefined) return toContractError(cause);
