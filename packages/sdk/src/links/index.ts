@@ -3,6 +3,7 @@
 
 export { getNameKey } from "../chain/draws/draw-name.ts";
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "../chain/result-registry.ts";
+export type { JobTag } from "../jobs/steps/request/request-job.ts";
 export { checkLink } from "../verify/check-link.ts";
 export { isDraw, type LinkAnnouncement } from "../verify/parse/announcement.ts";
 export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "../verify/parse/link.ts";
@@ -30,7 +31,7 @@ export {
   replanLinkJob,
 } from "./link-steps.ts";
 export { organizerWording } from "./organizer-wording.ts";
-export { comparePaidJobs, describePaidJobs, getJobTag, type PaidJobs, searchLinkJobs } from "./paid-jobs.ts";
+export type { PaidJobs } from "./paid-jobs.ts";
 export { hasContactDetails, type PlannedJob, type ResultPlan } from "./plan-result.ts";
 export { type LinkedRewards, planRewardClaim, type RewardClaimPlan } from "./plan-reward-claim.ts";
 export { publishResult } from "./publish-result.ts";
@@ -39,3 +40,6 @@ export { claimReward } from "./rewards/claim-reward.ts";
 export { isProposalDue } from "./rewards/read-distributor.ts";
 export { type RewardToken, readRewardToken } from "./rewards/reward-token.ts";
 export type { LinkPlan, RunLinkOptions, RunLinkOutput } from "./types.ts";
+
+/** Only an organizer needs it, and it brings a job's steps along. */
+export const loadPaidJobs = (): Promise<typeof import("./paid-jobs.ts")> => import("./paid-jobs.ts");

@@ -1,4 +1,4 @@
-import type { getJobTag, OpenedLink, PaidJobs, PlannedJob, ResultPlan } from "@quorate/sdk/internal/links";
+import type { JobTag, OpenedLink, PaidJobs, PlannedJob, ResultPlan } from "@quorate/sdk/internal/links";
 import { useQuery } from "@tanstack/react-query";
 import { useJobClient, useSecret, useSession } from "../../../connection/index.ts";
 import type { DraftLink, Parts, RequestDraft } from "../draft.ts";
@@ -21,7 +21,7 @@ export type LinkPlan = {
   readonly confirm: () => Promise<ConfirmedPlan>;
 };
 
-type ConfirmedPlan = Pick<DraftLink, "showsData" | "knownResults"> & { readonly tag: ReturnType<typeof getJobTag> };
+type ConfirmedPlan = Pick<DraftLink, "showsData" | "knownResults"> & { readonly tag: JobTag };
 
 type Job = {
   readonly parts: Parts | undefined;
@@ -29,7 +29,10 @@ type Job = {
   readonly output: Uint8Array | undefined;
 };
 
-const loadLinks = () => import("@quorate/sdk/internal/links");
+async function loadLinks() {
+  const links = await import("@quorate/sdk/internal/links");
+  return { ...links, ...(await links.loadPaidJobs()) };
+}
 
 /** Undefined for a form without a link. */
 export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: Job): LinkPlan | undefined {
