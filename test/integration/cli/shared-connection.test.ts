@@ -96,7 +96,7 @@ describe("one account in one state folder", () => {
     const program = join(context.home, "..", `${basename(context.home)}.js`);
     writeFileSync(program, "print(6 * 7)");
     t.after(() => rmSync(program));
-    await quorate("trust", "add", ...market.providers);
+    await quorate("trust", "founders");
 
     const { jobId } = JSON.parse(await quorate("--json", "job", "request", program, "--price", "1"));
     await quorate("job", "open", jobId, "--yes");

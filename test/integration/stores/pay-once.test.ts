@@ -8,7 +8,6 @@ import {
   type RunEvent,
   type RunOutput,
   resumeRun,
-  runBatch,
   runJob,
   runSeries,
   startRun,
@@ -130,18 +129,11 @@ for (const [name, createStore] of Object.entries(STORES)) {
 
     it("has no key in the clear, and counts a job as paid whose record it can't unlock or has lost", async (t) => {
       const { connect, parameters, countPaid, rawJobs } = await setUp(t);
-      const batch = { ...parameters, tasks: [{}] };
-      const stop = new AbortController();
-      await assert.rejects(runJob(await connect(), parameters, abortAt("opened")));
-      const onProgress = ({ opened }: { opened: readonly unknown[] }) => void (opened.length > 0 && stop.abort());
-      await assert.rejects(runBatch(await connect(), batch, { signal: stop.signal, onProgress }));
+      const calls = [parameters, { ...parameters, id: "invoice" }];
+      for (const call of calls) await assert.rejects(runJob(await connect(), call, abortAt("opened")));
 
-      const assertUnpaid = async (): Promise<void> => {
-        const confirm = () => assert.fail("It asks to pay again.");
-        await assert.rejects(runJob(await connect(), parameters, { confirm }), { code: /^(KEY_STORE_|JOB_UNKNOWN)/ });
-        await runBatch(await connect(), batch, { confirm }).catch(({ code }) =>
-          assert.match(code, /^(KEY_STORE_|JOB_UNKNOWN)/),
-        );
+      const assertRefused = async (code: RegExp): Promise<void> => {
+        for (const call of calls) await assert.rejects(runJob(await connect(), call), { code });
         assert.equal(await countPaid(), 2);
       };
 
@@ -154,11 +146,11 @@ for (const [name, createStore] of Object.entries(STORES)) {
 
       // Under each other's ID, neither can be decrypted.
       for (const [index, { jobId }] of records.entries()) await rawJobs.put(jobId, stored[1 - index] as string);
-      await assertUnpaid();
+      await assertRefused(/^KEY_STORE_/);
       assert.equal(await rawJobs.get(records[0]?.jobId as string), stored[1]);
 
       for (const { jobId } of records) await rawJobs.delete(jobId);
-      await assertUnpaid();
+      await assertRefused(/^JOB_UNKNOWN$/);
 
       for (const [index, { jobId }] of records.entries()) await rawJobs.put(jobId, stored[index] as string);
       assert.deepEqual([(await runJob(await connect(), parameters)).text, await countPaid()], [RIGHT, 2]);
