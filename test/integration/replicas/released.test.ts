@@ -144,7 +144,7 @@ test("a directory of d86bb7be keeps each run's status, and an erased id never pa
   const { jobId, cost } = runs.finished;
 
   assert.partialDeepStrictEqual(await quorate.getRun("finished"), { status: "finished", jobId, cost: BigInt(cost) });
-  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "running", jobId: runs.open.jobId });
+  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "settled", jobId: runs.open.jobId });
   assert.partialDeepStrictEqual(await quorate.getRun("erased"), { status: "erased" });
   await assert.rejects(quorate.runJob(runs.erased.request), { code: "RUN_ERASED" });
 });
@@ -210,7 +210,7 @@ test("a directory of b11844bdd keeps each run's status and keys, and an erased i
     const { jobId, cost } = runs[id];
     assert.partialDeepStrictEqual(await quorate.getRun(id), { status: "finished", jobId, cost: BigInt(cost) });
   }
-  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "running", jobId: runs.open.jobId });
+  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "settled", jobId: runs.open.jobId });
   assert.partialDeepStrictEqual(await quorate.getRun("unpaid"), { status: "unpaid" });
   assert.match((await quorate.client.keyStore.get(runs.unpaid.jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
 

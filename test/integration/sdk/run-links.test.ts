@@ -19,8 +19,14 @@ const withTable = (link: string, text: string) => ({ link, files: { "table.csv":
 
 describe("a link through the SDK", () => {
   let market: RelayMarket;
+  /** While it's set, two of a panel's three providers can't run their job. */
+  let isFailing = false;
   before(async () => {
-    market = await startRelayMarket({ hasBeacon: true });
+    market = await startRelayMarket({
+      hasBeacon: true,
+      accounts: [2, 3, 4, 5],
+      misbehave: ({ provider, panel }) => ({ reports: isFailing && provider !== panel[0] }),
+    });
   });
   after(() => market.stop());
 
@@ -127,6 +133,48 @@ describe("a link through the SDK", () => {
       },
     });
     assert.deepEqual([jobId, await countOpened(first)], [paidJobId, opened + 1]);
+  });
+
+  it("isn't blocked by a failed job, and finds a second panel", async (t) => {
+    const first = await open(t);
+    const request = withTable((await first.announceLink({ ...COUNT, name: "Union" })).url, BALLOTS);
+    t.after(() => {
+      isFailing = false;
+    });
+    isFailing = true;
+    await assert.rejects(first.runLink({ ...request, secondPanel: false }), { code: "JOB_REPORTED" });
+
+    const stop = new AbortController();
+    const onEvent = (event: RunEvent): void => {
+      if (event.type === "secondPanel") isFailing = false;
+      if (event.type === "opened" && !isFailing) stop.abort(event.jobId);
+    };
+    await assert.rejects((await open(t)).runLink(request, { signal: stop.signal, onEvent }));
+
+    const { jobId } = await (await open(t)).runLink(request, { confirm: () => assert.fail("it's paid for") });
+    assert.equal(jobId, stop.signal.reason);
+  });
+
+  it("pays once if two machines send their payments at the same moment", async (t) => {
+    const machines = [await open(t), await open(t)] as const;
+    const request = withTable((await machines[0].announceLink({ ...COUNT, name: "Chapter" })).url, BALLOTS);
+    const opened = await countOpened(machines[0]);
+
+    const ready = machines.map(() => Promise.withResolvers<void>());
+    const running = machines.map((quorate, at) => {
+      const stop = new AbortController();
+      const confirm = async (): Promise<boolean> => {
+        ready[at]?.resolve();
+        await Promise.all(ready.map(({ promise }) => promise));
+        return true;
+      };
+      const onEvent = ({ type }: RunEvent): void => void (["opened", "resumed"].includes(type) && stop.abort());
+      return quorate.runLink(request, { confirm, onEvent, signal: stop.signal });
+    });
+    await Promise.allSettled(running);
+
+    const results = [await machines[0].runLink(request), await machines[1].runLink(request)];
+    assert.deepEqual([results[0]?.jobId, await countOpened(machines[0])], [results[1]?.jobId, opened + 1]);
   });
 
   it("doesn't take a search that an endpoint refuses for an unpaid link", async (t) => {

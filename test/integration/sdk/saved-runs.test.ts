@@ -203,6 +203,19 @@ describe("a started job", () => {
     assert.deepEqual((await quorate.certify("gifts")).result, ended.bytes);
   });
 
+  it("takes over a run whose id wasn't saved", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await payAndStop(quorate, invoice);
+    const { keyStore } = quorate.client;
+    for (const record of await keyStore.list()) await keyStore.put({ ...record, runId: undefined });
+
+    await quorate.startJob(invoice);
+    assert.partialDeepStrictEqual(
+      [await finishAll(quorate), await countPaid()],
+      [[{ id: "invoice", text: "42\n" }], 1],
+    );
+  });
+
   it("is finished beside an interrupted runJob, while a declined or canceled one is never paid for", async (t) => {
     const { quorate, countPaid } = await setUp(t);
     await assert.rejects(quorate.runJob({ ...script, id: "declined" }, DECLINE), { code: "RUN_DECLINED" });

@@ -9,6 +9,7 @@ import { findDifference } from "../jobs/find/find-job.ts";
 import { getRun, type RunStatus } from "../jobs/manage-run.ts";
 import { withReservation } from "../jobs/reservation.ts";
 import { publishNewRun } from "../jobs/run-job.ts";
+import { updateRecord } from "../jobs/steps/storage/update-record.ts";
 import { markStarted } from "../jobs/storage/run-index.ts";
 import type { RunOptions } from "../jobs/types.ts";
 import { type Call, toJobDraft } from "./drafts.ts";
@@ -30,10 +31,10 @@ export async function startRequest(
   const before = saved && (await getRun(client, id, signal));
   if (saved !== undefined && before?.jobId !== undefined && before.status !== "canceled") {
     await requireSameWork(call, request, saved);
-    if (saved.finishedAt === undefined) await markStarted(client.runStore, key);
+    const isFree = saved.finishedAt === undefined && (await handOver(call, saved, id));
 
     // The relays may have dropped the package of an expired request, so this call replaces it.
-    const isReplaced = before.status === "unpaid" && (await hasRunOut(call, saved)) && (await isFree(call, key));
+    const isReplaced = isFree && before.status === "unpaid" && (await hasRunOut(call, saved));
     if (!isReplaced) return withPlainJson({ ...before, ...(await readNotes(client, saved)) });
   }
 
@@ -56,10 +57,15 @@ async function requireSameWork(call: Call, request: StartRequest, saved: RunStat
   if (difference !== undefined) throw idReused(getFirstJob(saved), difference);
 }
 
-async function isFree({ client }: Call, key: string): Promise<boolean> {
-  const unlock = await client.runStore.lock(key);
-  await unlock?.();
-  return unlock !== undefined;
+/** Gives a run to `finishRuns`, which needs its `id`. Only a connection saves that. False if another call has the run. */
+async function handOver({ client }: Call, run: RunState, runId: string): Promise<boolean> {
+  await markStarted(client.runStore, run.key);
+
+  const unlock = await client.runStore.lock(run.key);
+  if (unlock === undefined) return false;
+
+  await updateRecord(client, getFirstJob(run), (record) => ({ ...record, runId })).finally(unlock);
+  return true;
 }
 
 async function hasRunOut({ client, signal }: Call, saved: RunState): Promise<boolean> {
