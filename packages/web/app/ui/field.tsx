@@ -1,7 +1,6 @@
-import { Check, ChevronDown } from "lucide-react";
+import { ChevronDown } from "lucide-react";
 import type { ReactNode } from "react";
 import {
-  Checkbox as AriaCheckbox,
   Select as AriaSelect,
   TextField as AriaTextField,
   Button,
@@ -126,32 +125,6 @@ export function Select<Id extends string>({
         </ListBox>
       </Popover>
     </AriaSelect>
-  );
-}
-
-/** A checkbox with its label. */
-export function Checkbox({
-  children,
-  isSelected,
-  onChange,
-  isDisabled = false,
-}: {
-  readonly children: ReactNode;
-  readonly isSelected: boolean;
-  readonly onChange: (isSelected: boolean) => void;
-  readonly isDisabled?: boolean;
-}): ReactNode {
-  return (
-    <AriaCheckbox className={styles.check ?? ""} isSelected={isSelected} onChange={onChange} isDisabled={isDisabled}>
-      {({ isSelected: isOn }) => (
-        <>
-          <span className={styles.box} aria-hidden="true">
-            {isOn ? <Check size={14} strokeWidth={3} /> : undefined}
-          </span>
-          <span>{children}</span>
-        </>
-      )}
-    </AriaCheckbox>
   );
 }
 

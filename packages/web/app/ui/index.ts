@@ -1,8 +1,9 @@
 export { Button, ButtonLink } from "./button.tsx";
 export { Card, Facts, Page, Stat } from "./card.tsx";
 export { Chart, Legend, type Plot } from "./chart.tsx";
+export { Checkbox } from "./checkbox.tsx";
 export { Dialog, Disclosure, Tabs } from "./dialog.tsx";
-export { Checkbox, Choices, FileDrop, Select, TextField } from "./field.tsx";
+export { Choices, FileDrop, Select, TextField } from "./field.tsx";
 export { CopyButton, Hash } from "./hash.tsx";
 export { LongTable } from "./long-table.tsx";
 export { Badge, Empty, ErrorDetails, ErrorNote, Note, Progress, type Tone, Wait } from "./note.tsx";
