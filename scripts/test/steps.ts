@@ -106,6 +106,7 @@ const CORE_SPECS = [
   "scripted/resume-request",
   "scripted/second-panel",
   "scripted/show-to-others",
+  "scripted/upgrade",
 ].map((name) => `test/e2e/web/${name}.spec.ts`);
 
 /** In one piece, the other tests with real agents would unbalance the shards. Each part starts its own market. */

@@ -1,4 +1,4 @@
-// Takes the last release from the git history. No other test runs an earlier version.
+// Takes the last release from the git history. Only the upgrade tests run an earlier version.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

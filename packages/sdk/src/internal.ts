@@ -28,6 +28,8 @@ export { limitSignal } from "./common/limit-signal.ts";
 export { MAX_LABEL } from "./common/schemas.ts";
 export * from "./index.ts";
 export { checkPreview } from "./jobs/check-preview.ts";
+export { BATCH_PREFIX } from "./jobs/engine/identity.ts";
+export { parseState } from "./jobs/engine/saved-state.ts";
 export { type FittedRun, findExceededLimit, fitLimits, isSameLimits, withLimits } from "./jobs/fit-limits.ts";
 export { describeInterpreterChange, getNewerInterpreter } from "./jobs/interpreter.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
@@ -45,7 +47,6 @@ export { describeShortage } from "./jobs/steps/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./jobs/steps/offers/newest-offers.ts";
 export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./jobs/steps/results/saved-evidence.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
-export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
 export { areFounders } from "./links/founders.ts";
 export { confirmAgents } from "./market/directory/confirm-agents.ts";
@@ -84,5 +85,15 @@ export { encodeTableRecord, withoutTotalLine } from "./programs/tables/write-rec
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./programs/tasks/trial.ts";
 export type { CheckHooks } from "./queries/checks/types.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
+export {
+  type BrowserStore,
+  browserStore,
+  SITE_STORE,
+  sealSection,
+  storageUnavailable,
+  whenReady,
+} from "./store/browser-store.ts";
+export { moveRecords, moveSdkDatabases } from "./store/released-databases.ts";
 export { checkRunKey } from "./store/run-store.ts";
+export { openSection } from "./store/section.ts";
 export type { CheckedOrigin } from "./verify/verdict/describe-origins.ts";

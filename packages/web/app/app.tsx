@@ -3,10 +3,12 @@ import { type ComponentType, lazy, type ReactNode, Suspense } from "react";
 import { I18nProvider } from "react-aria-components";
 import { Route, Router, Switch } from "wouter";
 import { NamesProvider, SessionProvider, useNetworks } from "./connection/index.ts";
+import { isOpeningSlowly } from "./data/db.ts";
 import HomePage from "./features/market/home-page.tsx";
 import { Drivers } from "./lib/drivers.tsx";
 import { locale } from "./lib/locale.ts";
 import { usePagePath } from "./lib/location.ts";
+import { useStore } from "./lib/store.ts";
 import { Activity, type ActivityItems } from "./shell/activity.tsx";
 import { ErrorBoundary } from "./shell/error-boundary.tsx";
 import { Shell } from "./shell/shell.tsx";
@@ -73,11 +75,7 @@ function Start(): ReactNode {
   if (networks === undefined) {
     return (
       <main style={{ padding: "2rem" }}>
-        {error ? (
-          <ErrorNote error={error} onRetry={() => location.reload()} retryLabel="Load again" />
-        ) : (
-          <Wait>Reading the configuration</Wait>
-        )}
+        {error ? <ErrorNote error={error} onRetry={() => location.reload()} retryLabel="Load again" /> : <Opening />}
       </main>
     );
   }
@@ -92,6 +90,16 @@ function Start(): ReactNode {
         </Router>
       </NamesProvider>
     </SessionProvider>
+  );
+}
+
+function Opening(): ReactNode {
+  return (
+    <Wait>
+      {useStore(isOpeningSlowly)
+        ? "Updating what this browser has stored. If this site is open in other tabs, close or reload them"
+        : "Reading the configuration"}
+    </Wait>
   );
 }
 

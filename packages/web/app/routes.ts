@@ -42,6 +42,8 @@ export const routes = {
   help: (page?: string, heading?: string): string =>
     ["#/help", page, heading].filter((part) => part !== undefined).join("/"),
   account: "#/account",
+  /** The account page, with the form that saves a backup or restores one. */
+  keys: (action: "backup" | "restore"): string => `#/account?keys=${action}`,
   trust: "#/trust",
   settings: "#/settings",
 } as const;

@@ -13,6 +13,7 @@ import { createSubjects } from "../../../packages/domain/src/internal/storage/su
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { openPayroll } from "./support/payroll.ts";
+import { readStored } from "./support/stored.ts";
 
 /** The income with its surroundings: as people read it, in decimal or in hex. */
 const AMOUNT = /.{0,60}(120[,.\s]000|\b120000n?\b|\b0x0*1d4c0\b).{0,20}/;
@@ -37,7 +38,9 @@ async function watch(context: BrowserContext, origins: readonly string[]): Promi
 
   return async () => {
     const stored = (await context.storageState({ indexedDB: true })).origins.filter(({ origin }) => isWatched(origin));
-    return [...(await Promise.all(seen)), JSON.stringify(stored)];
+    const pages = context.pages().filter((page) => isWatched(page.url()));
+    const decrypted = (await Promise.all(pages.map(readStored))).flatMap(Object.values).map(({ text }) => text);
+    return [...(await Promise.all(seen)), JSON.stringify(stored), ...decrypted];
   };
 }
 

@@ -2,12 +2,14 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
 import { type Address, erc20Abi, type Hex, parseEther, parseUnits } from "viem";
+import { saveBackup } from "./support/backup.ts";
 import { file, fillBatch } from "./support/batch-form.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { checkPage, sizes } from "./support/looks.ts";
 import { getPayButton, openDetails, TRUSTED } from "./support/request-form.ts";
 import { seedRequester } from "./support/seed.ts";
+import { readStored } from "./support/stored.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
 test("a Python program runs for each line of a table, is paid for once, and survives a reload", async ({
@@ -25,14 +27,16 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await setWalletMode(page, "hold");
   const asked = (await visitor.prompts()).length;
   await getPayButton(page).click();
-  // The signature is given, the payment isn't.
-  await page.waitForFunction((next) => window.testWallet.prompts()[next] === "eth_signTypedData_v4", asked);
-  await page.evaluate(async () => {
-    window.testWallet.release();
-    // One turn for the prompt that was held, and none for the next.
-    await Promise.resolve();
-    window.testWallet.mode = "reject";
-  });
+  // Both signatures are given, the payment isn't.
+  for (const [index, nextMode] of (["hold", "reject"] as const).entries()) {
+    await page.waitForFunction((next) => window.testWallet.prompts()[next] === "eth_signTypedData_v4", asked + index);
+    await page.evaluate(async (mode) => {
+      window.testWallet.release();
+      // One turn for the prompt that was held, and none for the next.
+      await Promise.resolve();
+      window.testWallet.mode = mode;
+    }, nextMode);
+  }
   await page.waitForURL(/#\/tasks\//);
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
   await setWalletMode(page, "accept");
@@ -51,8 +55,11 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await storeAsReleased(page);
   await expect(page.getByText("If you started this over WalletConnect")).toBeVisible();
   // Opening the page pays for nothing, so unpaid jobs need a press.
-  if (await page.getByText(/of 2 jobs (is|are) open/).isVisible())
+  if (await page.getByText(/of 2 jobs (is|are) open/).isVisible()) {
     await page.getByRole("button", { name: "Continue" }).click();
+    await saveBackup(page);
+    await page.getByRole("button", { name: "Try again" }).click();
+  }
   await expect(page.getByText(/Looking for providers and paying them|Providers are working on it/)).toBeVisible();
   await page.reload();
   await expect(page.getByText("4 of 4")).toBeVisible();
@@ -104,24 +111,27 @@ test("a Python program runs for each line of a table, is paid for once, and surv
 async function storeAsReleased(page: Page): Promise<void> {
   const app = page.url();
   await page.goto(new URL("favicon.svg", app).href);
-  await page.evaluate(async () => {
-    const wait = <T>(request: IDBRequest<T>): Promise<T> =>
-      new Promise((resolve, reject) => {
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-      });
-    await wait(indexedDB.deleteDatabase("quorate-runs"));
-    const database = await wait(indexedDB.open("quorate"));
-    const transaction = database.transaction("settings", "readwrite");
-    const settings = transaction.objectStore("settings");
-    const keys = await wait(settings.getAllKeys());
-    const key = keys.find((each) => String(each).startsWith("tasks/") && !String(each).endsWith("/work")) as string;
-    const [{ secondPanel: _, progress: __, requested: ___, ...released }] = await wait(settings.get(key));
-    delete released.isPursePrivate;
-    settings.put([released], key);
-    await new Promise((resolve) => transaction.addEventListener("complete", resolve));
-    database.close();
-  });
+  const { name = "", value } =
+    Object.values(await readStored(page)).find(({ value }) => Array.isArray(value) && value[0]?.purse) ?? {};
+  const [batch] = value as [Record<string, unknown>];
+  for (const field of ["secondPanel", "progress", "requested", "isPursePrivate", "isPurseDerivable"])
+    delete batch[field];
+
+  await page.evaluate(
+    async ([key, list]) => {
+      const change = async (database: string, store: string, edit: (store: IDBObjectStore) => void): Promise<void> => {
+        const opening = indexedDB.open(database);
+        await new Promise((resolve) => opening.addEventListener("success", resolve));
+        const transaction = opening.result.transaction(store, "readwrite");
+        edit(transaction.objectStore(store));
+        await new Promise((resolve) => transaction.addEventListener("complete", resolve));
+        opening.result.close();
+      };
+      await change("quorate/store", "records", (records) => records.delete(IDBKeyRange.bound("runs/", "runs/~")));
+      await change("quorate", "settings", (settings) => [settings.put(list, key), settings.delete("local/moved")]);
+    },
+    [name, [batch]] as const,
+  );
   await page.goto(app);
 }
 

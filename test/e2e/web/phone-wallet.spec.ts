@@ -4,6 +4,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import { generateRecoveryKey } from "@quorate/proofs/internal";
 import { parseEther } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { restoreBackup, saveBackup } from "./support/backup.ts";
 import { fillBatch } from "./support/batch-form.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
@@ -182,6 +183,12 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
   await open(`${site.url}#/request`);
   await fillBatch(page, "analysis.js");
   await page.getByRole("button", { name: "Trust the founding providers" }).click();
+  await getPayButton(page).click();
+  await expect(page.getByText("Save a backup first")).toBeVisible();
+  await savePicture(page, "backup-before-batch");
+  // It's from before the batch, so only its seed can find the money.
+  const backup = await saveBackup(page);
+
   wallet.isRejecting = true;
   await getPayButton(page).click();
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
@@ -191,16 +198,6 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
   await expect(page.getByText("What was left is back in your wallet.")).toBeVisible();
   expect(wallet.listExposed(), "the relay does get signatures").toStrictEqual(["Permit"]);
 
-  await open(`${site.url}#/account`);
-  await page.getByRole("button", { name: "Back them up to an encrypted file" }).click();
-  await page.getByLabel("Passphrase for the file").fill("correct horse");
-  await page.getByLabel("Repeat the passphrase").fill("correct horse");
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    page.getByRole("button", { name: "Export the keys" }).click(),
-  ]);
-  const backup = test.info().outputPath("keys.json");
-  await download.saveAs(backup);
   await leave();
 
   const opened = await market.client.getContractEvents({
@@ -215,11 +212,7 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
 
   const next = await openAccount();
   await next.page.getByRole("button", { name: "Restore them from a file" }).click();
-  await next.page.locator("input[type=file]").setInputFiles(backup);
-  await next.page.getByLabel("Its passphrase").fill("correct horse");
-  await next.page.getByRole("button", { name: "Open the file" }).click();
-  await next.page.getByRole("button", { name: "Add what is new" }).click();
-  await expect(next.page.getByText(/in this browser now/)).toBeVisible();
+  await restoreBackup(next.page, backup);
   await next.page.getByRole("button", { name: "Look for it" }).click();
   await next.page.getByRole("button", { name: "Take it back" }).click();
   await expect(next.page.getByText("No forgotten money found")).toBeVisible();

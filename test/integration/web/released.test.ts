@@ -6,19 +6,22 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { inspect } from "node:util";
 import { deserialize } from "node:v8";
 import { brotliDecompressSync } from "node:zlib";
 import { listRuns } from "@quorate/sdk/internal/jobs";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { deleteDB, openDB } from "idb";
 import type { Hex } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
-import { damagedRecords, importRecords, planImport, readRecords } from "../../../packages/web/app/data/backup.ts";
+import { readRecords } from "../../../packages/web/app/data/backup.ts";
 import { openBackup } from "../../../packages/web/app/data/backup-file.ts";
+import { hasStorage } from "../../../packages/web/app/data/db.ts";
 import { followerStore, logsAbove } from "../../../packages/web/app/data/follower-store.ts";
 import { readPayingKeys } from "../../../packages/web/app/data/paying-keys.ts";
 import { queryStore, subjectStore } from "../../../packages/web/app/data/query-stores.ts";
-import { decodeRecoveryRecord } from "../../../packages/web/app/data/recovery-keys.ts";
+import { listDamaged, planRestore, restoreEntries } from "../../../packages/web/app/data/restore.ts";
 import { readSetting } from "../../../packages/web/app/data/settings.ts";
 import { jobStore, runStore } from "../../../packages/web/app/data/stores.ts";
 import { unpackForTest } from "../../support/released.ts";
@@ -29,14 +32,19 @@ const NETWORK = "31337-0x5fbdb2315678afecb367f032d93f642f64180aa3-0x7a2088a1bfc9
 const JOB_ID = "0x6c9cf910b001114386eed95af03ac5b1d45f82215e52c34d7f80f93491032fa8";
 
 async function clearBrowser(): Promise<void> {
-  await deleteDB("quorate");
+  for (const { name = "" } of await indexedDB.databases()) await deleteDB(name);
+}
 
-  // The run store never closes its database, so deleting that would block.
+/** Every key and value in every database, as text. */
+async function readDisk(): Promise<string> {
+  const stored: unknown[] = [];
   for (const { name = "" } of await indexedDB.databases()) {
     const database = await openDB(name);
-    for (const store of Array.from(database.objectStoreNames)) await database.clear(store);
+    for (const store of Array.from(database.objectStoreNames))
+      stored.push(await database.getAllKeys(store), await database.getAll(store));
     database.close();
   }
+  return inspect(stored, { depth: null, maxArrayLength: null, maxStringLength: null });
 }
 
 async function restore({ name, version, stores }: Dump): Promise<void> {
@@ -63,7 +71,7 @@ test("a browser keeps the job, run, wallet, trust list and index that c8374195 s
   const [job] = await jobStore.list();
   const [run] = await listRuns(runStore);
   assert.deepEqual([job?.jobId, run?.attempts[0]?.jobId], [JOB_ID, JOB_ID]);
-  assert.deepEqual(Object.values(damagedRecords(await readRecords())).flat(), []);
+  assert.deepEqual((await planRestore(await readRecords())).damaged, [], "a backup can restore all of it");
 
   assert.equal(privateKeyToAddress((await readSetting<Hex>("burner")) ?? "0x"), job?.request.requester);
   assert.equal(parseTrustPolicy(await readSetting(`trust/${NETWORK}`)).allow.length, 5);
@@ -89,10 +97,16 @@ async function assertRecords(expected: ReturnType<typeof readSample>["expected"]
   assert.partialDeepStrictEqual(await subjectStore.get(expected.subject.stateId), expected.subject);
   assert.deepEqual(await readPayingKeys(expected.owner), [expected.payingKey]);
 
-  const records = await readRecords();
-  const recoveryKeys = expected.recoveryKeys.map((key: string) => ({ slot: expected.slot, key }));
-  assert.partialDeepStrictEqual(Object.values(records.recoveryKeys).map(decodeRecoveryRecord), recoveryKeys);
-  assert.deepEqual(Object.values(damagedRecords(records)).flat(), []);
+  const [key, ...others] = expected.recoveryKeys;
+  assert.deepEqual(await readSetting(expected.slot), { version: 1, key, others });
+  assert.deepEqual(await listDamaged(), []);
+  assert.deepEqual((await planRestore(await readRecords())).damaged, []);
+
+  const disk = await readDisk();
+  const [{ packageKey, encryptionPrivateKey }] = await jobStore.list().then((jobs) => jobs as [JobRecord]);
+  const [query] = await queryStore.list();
+  for (const secret of [packageKey, encryptionPrivateKey, `${query?.k}`, expected.payingKey, key])
+    assert.ok(!disk.includes(secret), "no secret is left in the clear");
 }
 
 test("a browser keeps the jobs, runs, queries, keys and purchase that 9c138307 stored", async (t) => {
@@ -108,13 +122,56 @@ test("an empty browser imports the whole backup that 9c138307 exported", async (
   const { backup, expected } = readSample(t);
   await clearBrowser();
 
-  const { add, same, damaged } = planImport(await openBackup(backup, expected.passphrase), await readRecords());
-  assert.deepEqual([same, damaged], [[], []]);
-  await importRecords(add);
+  const { add, kept, damaged } = await planRestore(await openBackup(backup, expected.passphrase));
+  assert.deepEqual([kept, damaged], [[], []]);
+  await restoreEntries(add, "add");
   await assertRecords(expected);
 });
 
 test("a browser keeps the records that b11844bdd stored", async (t) => {
   await restoreBrowser("b11844bdd");
   await assertRecords(readSample(t).expected);
+});
+
+test("an upgrade that is killed at any step shuts b11844bdd out, and is finished by the next page", async (t) => {
+  const { expected } = readSample(t);
+  const { transaction } = IDBDatabase.prototype;
+
+  for (let steps = 0, isFinished = false; !isFinished; steps++) {
+    await restoreBrowser("b11844bdd");
+
+    let left = steps;
+    const killing = t.mock.method(
+      IDBDatabase.prototype,
+      "transaction",
+      function (this: IDBDatabase, ...args: [string]) {
+        if (left-- <= 0) throw new Error("killed");
+        return transaction.apply(this, args);
+      },
+    );
+    isFinished = await hasStorage();
+    killing.mock.restore();
+
+    await assert.rejects(openDB("quorate", 1), { name: "VersionError" });
+    await assertRecords(expected);
+  }
+});
+
+test("no backup replaces the keys of a stored job or query", async () => {
+  await restoreBrowser("b11844bdd");
+  const records = await readRecords();
+  const change = (section: "jobs" | "queries", fields: object) => {
+    const texts = Object.entries(records[section]).slice(0, 1);
+    const changed = texts.map(([id, text]) => [id, JSON.stringify({ ...JSON.parse(text), ...fields })]);
+    return planRestore({ ...records, [section]: Object.fromEntries(changed) });
+  };
+
+  for (const [section, keys] of [
+    ["jobs", { packageKey: JOB_ID }],
+    ["queries", { k: "1" }],
+  ] as const) {
+    assert.equal((await change(section, { label: "newer" })).differs.length, 1);
+    const { add, differs, damaged } = await change(section, keys);
+    assert.deepEqual([add, differs, damaged], [[], [], []]);
+  }
 });

@@ -2,7 +2,7 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { openDB } from "idb";
+import { type IDBPDatabase, openDB } from "idb";
 import { browserRunStore } from "./browser-run-store.ts";
 
 test("a second tab reads what the first one saved", async () => {
@@ -37,6 +37,25 @@ test("rejects a key that a file store would reject", async () => {
 });
 
 test("leaves a newer version's database alone", async () => {
-  (await openDB("newer", 2)).close();
+  (await openDB("newer/store", 2)).close();
   await assertCode(browserRunStore("newer").put("run-a", "text"), "STORAGE_UNAVAILABLE");
+});
+
+async function openAsReleased(name: string): Promise<IDBPDatabase> {
+  return openDB(name, 1, { upgrade: (database) => void database.createObjectStore("records") });
+}
+
+test("takes over a release's runs only once its tab is closed, and then shuts it out", async (t) => {
+  const released = await openAsReleased("released");
+  const store = browserRunStore("released");
+
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const early = assertCode(store.get("run-a"), "STORAGE_IN_USE");
+  t.mock.timers.runAll();
+  await early;
+
+  await released.put("records", "paid", "run-a");
+  released.close();
+  assert.equal(await store.get("run-a"), "paid");
+  await assert.rejects(openAsReleased("released"), { name: "VersionError" });
 });

@@ -1,12 +1,14 @@
 import { FatalError, type Store } from "@quorate/core/internal";
 import { type IDBPDatabase, openDB } from "idb";
+import type { Hex } from "viem";
 import type { Unlock } from "./run-store.ts";
-import type { RecordKey } from "./sealed-records.ts";
+import { type RecordKey, type SealedRecords, type SealOptions, sealRecords } from "./sealed-records.ts";
+import { openSection } from "./section.ts";
 
 /** A store that all tabs of a site share. Its methods throw FatalError `STORAGE_UNAVAILABLE`. */
 export type BrowserStore = Store & {
-  /** Writes several values atomically. Undefined deletes one. */
-  putAll(entries: ReadonlyMap<string, string | undefined>): Promise<void>;
+  /** Collects what a task puts and deletes, and then writes all of it in one transaction. */
+  atomically(task: (staged: BrowserStore) => Promise<unknown>): Promise<void>;
   /** The key that encrypts this store's records. It's created on first use, and no script can export it. */
   getKey(): Promise<RecordKey>;
 };
@@ -18,6 +20,9 @@ type Ranges = { IDBKeyRange: { bound(lower: string, upper: string): never } };
 type Reads = { readonly keys: string[]; readonly values: Promise<readonly (string | undefined)[]> };
 
 const DURABLE = { durability: "strict" } as const;
+
+/** The name of the store that the web app and the SDK share on a site. */
+export const SITE_STORE = "quorate";
 
 /** A store in IndexedDB. Its locks are Web Locks, so closing a tab releases them. */
 export function browserStore(name: string): BrowserStore {
@@ -40,7 +45,7 @@ export function browserStore(name: string): BrowserStore {
     }
   };
 
-  const putAll: BrowserStore["putAll"] = (entries) =>
+  const putAll = (entries: ReadonlyMap<string, string | undefined>): Promise<void> =>
     run(async (database) => {
       const { store, done } = database.transaction("records", "readwrite", DURABLE);
       const writes = [...entries].map(async ([id, text]) =>
@@ -49,7 +54,7 @@ export function browserStore(name: string): BrowserStore {
       await Promise.all([...writes, done]);
     });
 
-  /** Reads of the same tick share a transaction, so they're fast, and never see half of a `putAll`. */
+  /** Reads of the same tick share a transaction, so they're fast, and never see half of an atomic write. */
   const startReads = (): Reads => {
     const keys: string[] = [];
     const values = run((database) => {
@@ -59,7 +64,7 @@ export function browserStore(name: string): BrowserStore {
     return { keys, values };
   };
 
-  return {
+  const store: BrowserStore = {
     async get(id) {
       if (reads === undefined) {
         queueMicrotask(() => (reads = undefined));
@@ -76,9 +81,37 @@ export function browserStore(name: string): BrowserStore {
       }),
     put: (id, text) => putAll(new Map([[id, text]])),
     delete: (id) => putAll(new Map([[id, undefined]])),
-    putAll,
+    async atomically(task) {
+      const entries = new Map<string, string | undefined>();
+      const stage = async (id: string, text?: string): Promise<void> => void entries.set(id, text);
+      await task({ ...store, put: stage, delete: stage });
+      await putAll(entries);
+    },
     lock: async (id) => tryLock(`${name}/${id}`),
     getKey: () => (key ??= run(readOrCreateKey)),
+  };
+  return store;
+}
+
+/** A section of a browser's store, encrypted under that store's key. */
+export function sealSection<Id extends string = Hex>(
+  store: BrowserStore,
+  path: string,
+  what: SealOptions["what"],
+): SealedRecords<Id> {
+  return sealRecords<Id>(openSection(store, path), { key: store.getKey, what, refusesPlain: true });
+}
+
+/** The same store, whose every call first waits for `ready`. */
+export function whenReady(store: BrowserStore, ready: () => Promise<unknown>): BrowserStore {
+  return {
+    get: (id) => ready().then(() => store.get(id)),
+    put: (id, text) => ready().then(() => store.put(id, text)),
+    delete: (id) => ready().then(() => store.delete(id)),
+    keys: (prefix) => ready().then(() => store.keys(prefix)),
+    lock: (id) => ready().then(() => store.lock(id)),
+    atomically: (task) => ready().then(() => store.atomically(task)),
+    getKey: () => ready().then(store.getKey),
   };
 }
 

@@ -1,6 +1,6 @@
 import { type Asker, getAsker, type QueryRecord, type QueryView } from "@quorate/sdk/internal/queries";
 import { useEffect, useMemo, useState } from "react";
-import type { Hex } from "viem";
+import { type Hex, isHash } from "viem";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/query-stores.ts";
 import { useAttention } from "../lib/attention.ts";
@@ -71,7 +71,7 @@ export function useOwnQuestion(queryId: Hex): {
     enabled: asker !== undefined,
     placeholderData: (before) => before,
     queryFn: async (): Promise<OwnQuestion | null> => {
-      const record = await queryStore.get(queryId);
+      const record = isHash(queryId) ? await queryStore.get(queryId) : undefined;
       if (record === undefined) return null;
       return { record, view: await (asker as Asker).resume(queryId) };
     },

@@ -11,30 +11,17 @@ import {
   parseEther,
   type WalletClient,
 } from "viem";
-import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { privateKeyToAccount } from "viem/accounts";
 import { type Connector, createConnector } from "wagmi";
 import type { NetworkConfig } from "../../src/config.ts";
-import { readSetting, writeSetting } from "../data/settings.ts";
+import { burnerKey } from "../data/test-wallets.ts";
 
 /** Id of the connector. */
 const BURNER_ID = "burner";
 
-/** Setting that holds the key of the burner wallet. */
-export const BURNER_KEY_SETTING: string = "burner";
 const GAS_ETHER = "10";
 /** Whole tokens that a burner gets. */
 const TOKENS = 5_000n;
-
-/**
- * Returns the burner wallet's key, and creates it on first use. It's stored unencrypted, so it's only for local chains.
- */
-export async function burnerKey(): Promise<Hex> {
-  const stored = await readSetting<Hex>(BURNER_KEY_SETTING);
-  if (stored !== undefined) return stored;
-  const key = generatePrivateKey();
-  await writeSetting(BURNER_KEY_SETTING, key);
-  return key;
-}
 
 /** Connects a key that this browser made, on a local chain. */
 export function burnerConnector(network: NetworkConfig): ReturnType<typeof createConnector> {

@@ -12,8 +12,9 @@ import {
   keccak256,
   numberToHex,
   slice,
+  stringToHex,
 } from "viem";
-import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { privateKeyToAccount } from "viem/accounts";
 
 /** A market client for a batch's paying account. This browser has its key, so it signs without a prompt. */
 export function getPayingClient(client: MarketClient, key: Hex): MarketClient {
@@ -52,14 +53,21 @@ const types = {
  * The secret from which a wallet's paying accounts are derived, so that the wallet can find their money without this
  * browser. It asks for a signature once per page load.
  */
-async function getSecret({ wallet, market, chainId }: MarketClient, version: string): Promise<Hex> {
+async function getSecret(client: MarketClient, version: string): Promise<Hex> {
+  const at = `${nameOwner(client)}/${version}`;
+  const secret = secrets.get(at) ?? (await signSecret(client, version));
+  secrets.set(at, secret);
+  return secret;
+}
+
+function nameOwner({ chainId, market, wallet }: MarketClient): string {
+  return [chainId, market, wallet?.account?.address].join("/").toLowerCase();
+}
+
+async function signSecret({ wallet, market, chainId }: MarketClient, version: string): Promise<Hex> {
   const account = wallet?.account;
   if (wallet === undefined || account === undefined) throw new TypeError("there is no wallet");
   requirePrivateSignatures(wallet);
-
-  const at = [chainId, market, account.address, version].join("/").toLowerCase();
-  const known = secrets.get(at);
-  if (known !== undefined) return known;
 
   const signature = await wallet.signTypedData({
     account,
@@ -76,47 +84,69 @@ async function getSecret({ wallet, market, chainId }: MarketClient, version: str
   // Wallets encode the recovery bit in different places, so it's left out.
   const s = hexToBytes(slice(signature, 32, 64));
   s[0] = (s[0] ?? 0) & 0x7f;
-  const secret = keccak256(Uint8Array.from([...hexToBytes(slice(signature, 0, 32)), ...s]));
-
-  secrets.set(at, secret);
-  return secret;
+  return keccak256(Uint8Array.from([...hexToBytes(slice(signature, 0, 32)), ...s]));
 }
 
 const deriveKey = (secret: Hex, number: number): Hex =>
   keccak256(concatHex([secret, numberToHex(number, { size: 32 })]));
 
+const deriveSecret = (client: MarketClient, seed: Hex): Hex =>
+  keccak256(concatHex([seed, stringToHex(nameOwner(client))]));
+
+/** A new paying account's key, and whether {@link findPayingAccounts} would find it without that key. */
+export type PayingKey = { readonly key: Hex; readonly isDerivable: boolean };
+
 /**
- * Creates the key of an unused paying account. It's random if others may see the wallet's signatures.
+ * Creates the key of an unused paying account. It's derived from the wallet's signature, or from a seed if others may
+ * see that signature or the wallet can't repeat it.
  *
  * @param taken - Keys stored in this browser, whose accounts may not be funded yet.
+ * @param getSeed - Returns a seed that has been backed up, or throws.
  */
-export async function createPayingKey(client: MarketClient, taken: readonly (Hex | undefined)[]): Promise<Hex> {
-  if (!hasPrivateSignatures(client.wallet)) return generatePrivateKey();
+export async function createPayingKey(
+  client: MarketClient,
+  taken: readonly (Hex | undefined)[],
+  getSeed: () => Promise<Hex>,
+): Promise<PayingKey> {
+  const secret = (await getRepeatableSecret(client, taken)) ?? deriveSecret(client, await getSeed());
+
+  for (let number = 0, unused = 0; ; number++) {
+    const key = deriveKey(secret, number);
+    const isFresh = !(await isUsed(client, key));
+    if (isFresh && !taken.includes(key)) return { key, isDerivable: unused < UNUSED };
+    // A search never gets past a long enough gap.
+    if (isFresh || unused < UNUSED) unused = isFresh ? unused + 1 : 0;
+  }
+}
+
+async function getRepeatableSecret(client: MarketClient, taken: readonly unknown[]): Promise<Hex | undefined> {
+  if (!hasPrivateSignatures(client.wallet)) return undefined;
 
   const secret = await getSecret(client, VERSION);
-  for (let number = 0; ; number++) {
-    const key = deriveKey(secret, number);
-    if (!taken.includes(key) && (await balanceIfUsed(client, privateKeyToAccount(key).address)) === undefined)
-      return key;
-  }
+  // An earlier account shows that the wallet has signed alike before, which saves a prompt.
+  const first = deriveKey(secret, 0);
+  if (taken.includes(first) || (await isUsed(client, first))) return secret;
+  return (await signSecret(client, VERSION)) === secret ? secret : undefined;
 }
 
 /** A paying account that still has gas money, or a token balance in the market, in base units. */
 export type FoundAccount = { readonly key: Hex; readonly token: Address; readonly free: bigint };
 
 /**
- * Finds a wallet's paying accounts that have money. Derived ones are searched only if its signatures are private.
+ * Finds a wallet's paying accounts that have money. It asks for signatures only if they're private.
  *
- * @param stored - Keys that this browser made, or restored from a backup.
+ * @param stored - Keys and seeds that this browser made, or restored from a backup.
  */
 export async function findPayingAccounts(
   client: MarketClient,
   tokens: readonly Address[],
-  stored: readonly Hex[] = [],
+  stored: { readonly keys?: readonly Hex[]; readonly seeds?: readonly Hex[] } = {},
 ): Promise<readonly FoundAccount[]> {
-  const keys = [...stored];
+  const keys = [...(stored.keys ?? [])];
+  for (const seed of stored.seeds ?? []) keys.push(...(await findUsedKeys(client, deriveSecret(client, seed))));
   if (hasPrivateSignatures(client.wallet)) {
-    for (const version of [VERSION, EXPOSED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
+    for (const version of [VERSION, EXPOSED_VERSION])
+      keys.push(...(await findUsedKeys(client, await getSecret(client, version))));
   }
 
   const gasPrice = await readGasPrice(client.public);
@@ -134,19 +164,19 @@ export async function findPayingAccounts(
   return found;
 }
 
-async function findUsedKeys(client: MarketClient, version: string): Promise<readonly Hex[]> {
-  const secret = await getSecret(client, version);
+async function findUsedKeys(client: MarketClient, secret: Hex): Promise<readonly Hex[]> {
   const keys: Hex[] = [];
   for (let number = 0, unused = 0; unused < UNUSED; number++) {
     const key = deriveKey(secret, number);
-    const isUsed = (await balanceIfUsed(client, privateKeyToAccount(key).address)) !== undefined;
-    if (isUsed) keys.push(key);
-    unused = isUsed ? 0 : unused + 1;
+    const wasUsed = await isUsed(client, key);
+    if (wasUsed) keys.push(key);
+    unused = wasUsed ? 0 : unused + 1;
   }
   return keys;
 }
 
-async function balanceIfUsed({ public: node }: MarketClient, address: Address): Promise<bigint | undefined> {
+async function isUsed({ public: node }: MarketClient, key: Hex): Promise<boolean> {
+  const { address } = privateKeyToAccount(key);
   const [sent, wei] = await Promise.all([node.getTransactionCount({ address }), node.getBalance({ address })]);
-  return sent > 0 || wei > 0n ? wei : undefined;
+  return sent > 0 || wei > 0n;
 }

@@ -1,14 +1,19 @@
 // The encrypted file of a backup.
 import { FatalError, readJson } from "@quorate/core/internal";
-import { type BackedUp, MIN_PASSPHRASE_LENGTH, type Records } from "./backup.ts";
+import { fromBase64, toBase64 } from "@quorate/wire/internal";
+import { MIN_PASSPHRASE_LENGTH, type Records } from "./backup.ts";
+import { readBackupV1 } from "./backup-v1.ts";
+import { SECTIONS } from "./db.ts";
 
 const FORMAT = "quorate-backup";
-const VERSION = 1;
+const VERSION = 2;
 /** As OWASP advises for PBKDF2 with SHA-256. */
 const ITERATIONS = 600_000;
 const MAX_ITERATIONS = 10_000_000;
-/** The maximum size of a backup file, enough for tens of thousands of records. */
-const MOST_BYTES = 256 * 1_048_576;
+/** The maximum size of a backup file. Browsers can't hold a much longer text. */
+const MAX_FILE_BYTES = 256 * 1_048_576;
+/** What fits into that as base64, beside the header. */
+const MAX_CONTENT_BYTES = (MAX_FILE_BYTES / 4) * 3 - 1_024;
 
 async function keyOf(passphrase: string, salt: Uint8Array<ArrayBuffer>, iterations: number): Promise<CryptoKey> {
   const bytes = new TextEncoder().encode(passphrase.normalize("NFKC"));
@@ -24,7 +29,7 @@ async function keyOf(passphrase: string, salt: Uint8Array<ArrayBuffer>, iteratio
  * Encrypts records into the text of a file: PBKDF2 with SHA-256, then AES-GCM with 256 bits; the header is authenticated.
  *
  * @param passphrase - At least {@link MIN_PASSPHRASE_LENGTH} characters.
- * @throws FatalError `PASSPHRASE_TOO_SHORT`.
+ * @throws FatalError `PASSPHRASE_TOO_SHORT`, `BACKUP_TOO_LARGE`.
  */
 export async function exportBackup(records: Records, passphrase: string): Promise<string> {
   if (passphrase.length < MIN_PASSPHRASE_LENGTH) {
@@ -33,6 +38,8 @@ export async function exportBackup(records: Records, passphrase: string): Promis
       `A passphrase of ${passphrase.length} characters is easy to guess. Use ${MIN_PASSPHRASE_LENGTH} or more. Several words are best.`,
     );
   }
+
+  const plain = encodeContent(records);
   const salt = crypto.getRandomValues(new Uint8Array(16));
   const iv = crypto.getRandomValues(new Uint8Array(12));
   const header = {
@@ -43,9 +50,21 @@ export async function exportBackup(records: Records, passphrase: string): Promis
     cipher: "AES-256-GCM",
   };
   const key = await keyOf(passphrase, salt, ITERATIONS);
-  const plain = new TextEncoder().encode(JSON.stringify(records));
   const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv, additionalData: aad(header) }, key, plain);
   return `${JSON.stringify({ ...header, salt: toBase64(salt), iv: toBase64(iv), data: toBase64(new Uint8Array(sealed)) })}\n`;
+}
+
+function encodeContent(records: Records): Uint8Array<ArrayBuffer> {
+  // Measured first, because far too long a text can't even be built.
+  const texts = Object.values(records).flatMap((section) => Object.values(section));
+  const mayFit = texts.reduce((sum, text) => sum + text.length, 0) <= MAX_CONTENT_BYTES;
+  const plain = mayFit ? new TextEncoder().encode(JSON.stringify(records)) : undefined;
+  if (plain !== undefined && plain.length <= MAX_CONTENT_BYTES) return plain;
+
+  throw new FatalError(
+    "BACKUP_TOO_LARGE",
+    "This browser has too much data for one file. Save the results of a large run, choose “Forget these results” on its page, and try again.",
+  );
 }
 
 /**
@@ -55,7 +74,7 @@ export async function exportBackup(records: Records, passphrase: string): Promis
  * @throws FatalError `BACKUP_UNREADABLE` for other files and versions, `BACKUP_PASSPHRASE_WRONG`.
  */
 export async function openBackup(file: Blob, passphrase: string): Promise<Records> {
-  if (file.size > MOST_BYTES) throw unreadable("it's too large to be from this app");
+  if (file.size > MAX_FILE_BYTES) throw unreadable("it's too large to be from this app");
   const { salt, iv, data, ...header } = readFile(await file.text());
   const key = await keyOf(passphrase, salt, header.iterations);
   let plain: ArrayBuffer;
@@ -68,11 +87,11 @@ export async function openBackup(file: Blob, passphrase: string): Promise<Record
       { cause },
     );
   }
-  return readContent(new Uint8Array(plain));
+  return readContent(new Uint8Array(plain), header.version);
 }
 
-/** Parses a backup's content. Its records are validated later, when the import is planned. */
-function readContent(plain: Uint8Array): Records {
+/** Parses a backup's content. Its records are validated later, when the restore is planned. */
+function readContent(plain: Uint8Array, version: number): Records {
   let records: unknown;
   try {
     records = readJson(plain);
@@ -80,20 +99,14 @@ function readContent(plain: Uint8Array): Records {
     // No cause: a parser's message repeats what it could not parse, and that is somebody's secret.
     throw unreadable("its contents are damaged");
   }
-  const getStore = (store: BackedUp): Readonly<Record<string, string>> => {
-    const found: unknown = (records as Partial<Records> | null)?.[store] ?? {};
+  const getStore = (store: string): Readonly<Record<string, string>> => {
+    const found: unknown = Object(records)[store] ?? {};
     if (typeof found !== "object" || Array.isArray(found)) throw unreadable("its contents are damaged");
     return found as Readonly<Record<string, string>>;
   };
-  return {
-    jobs: getStore("jobs"),
-    runs: getStore("runs"),
-    evidence: getStore("evidence"),
-    queries: getStore("queries"),
-    subjects: getStore("subjects"),
-    purses: getStore("purses"),
-    recoveryKeys: getStore("recoveryKeys"),
-  };
+
+  if (version === 1) return readBackupV1(getStore);
+  return Object.fromEntries(SECTIONS.map((section) => [section, getStore(section)])) as Records;
 }
 
 type Header = {
@@ -118,8 +131,9 @@ function readFile(text: string): Sealed {
   }
 
   if (json === null || typeof json !== "object" || json.format !== FORMAT) throw unreadable("it isn't from this app");
-  if (json.version !== VERSION || json.kdf !== "PBKDF2-SHA-256" || json.cipher !== "AES-256-GCM")
-    throw unreadable(`its version ${JSON.stringify(json.version)?.slice(0, 20)} belongs to another version of the app`);
+  const { version } = json;
+  if ((version !== 1 && version !== VERSION) || json.kdf !== "PBKDF2-SHA-256" || json.cipher !== "AES-256-GCM")
+    throw unreadable(`its version ${JSON.stringify(version)?.slice(0, 20)} belongs to another version of the app`);
 
   const { iterations } = json;
   if (
@@ -133,13 +147,13 @@ function readFile(text: string): Sealed {
   try {
     return {
       format: FORMAT,
-      version: VERSION,
+      version,
       kdf: json.kdf,
       cipher: json.cipher,
       iterations,
-      salt: fromBase64(json.salt),
-      iv: fromBase64(json.iv),
-      data: fromBase64(json.data),
+      salt: readBytes(json.salt),
+      iv: readBytes(json.iv),
+      data: readBytes(json.data),
     };
   } catch (cause) {
     throw unreadable("a part of it is missing", cause);
@@ -156,13 +170,7 @@ function unreadable(why: string, cause?: unknown): FatalError {
   );
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let text = "";
-  for (const byte of bytes) text += String.fromCharCode(byte);
-  return btoa(text);
-}
-
-function fromBase64(text: unknown): Uint8Array<ArrayBuffer> {
-  if (typeof text !== "string") throw new TypeError("it is no text");
-  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+function readBytes(text: unknown): Uint8Array<ArrayBuffer> {
+  if (typeof text !== "string") throw new TypeError("expected base64");
+  return fromBase64(text) as Uint8Array<ArrayBuffer>;
 }

@@ -1,19 +1,13 @@
+// Opens this browser's storage: the store, which has all that must not be lost, and a database of caches.
 import type { FollowerSnapshot } from "@quorate/chain/internal";
-import { FatalError } from "@quorate/core";
+import { type BrowserStore, browserStore, SITE_STORE, storageUnavailable, whenReady } from "@quorate/sdk/internal";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
+import { createStore, type Store } from "../lib/store.ts";
 import type { StoredLog } from "./log.ts";
 
-/** Everything that the app keeps in this browser. */
+/** What can be read from the chain again, or only describes this browser. It has no secrets, and isn't backed up. */
 export interface QuorateSchema extends DBSchema {
-  /** Job records, serialized by the SDK. */
-  jobs: { key: string; value: string };
-  /** Query records, serialized by the SDK. */
-  queries: { key: string; value: string };
-  /** Subject states, serialized by the SDK. */
-  subjects: { key: string; value: string };
-  /** Forms that are being filled in. */
-  drafts: { key: string; value: unknown };
-  /** Networks, trust policies, theme, burner key. */
+  /** Those that `isCached` names. */
   settings: { key: string; value: unknown };
   /** By network, block, position in the block. */
   logs: { key: [string, number, number]; value: StoredLog };
@@ -21,16 +15,32 @@ export interface QuorateSchema extends DBSchema {
   cursors: { key: string; value: FollowerSnapshot };
 }
 
-/** The open database. */
+/** The open database of caches. */
 export type Database = IDBPDatabase<QuorateSchema>;
 
-const NAME = "quorate";
-const VERSION = 1;
+/** The store's sections. A backup has them all. */
+export const SECTIONS = ["jobs", "queries", "subjects", "runs", "sending", "drafts", "settings"] as const;
 
+/** One of {@link SECTIONS}. */
+export type Section = (typeof SECTIONS)[number];
+
+const NAME = "quorate";
+/** 0.6.0 kept its keys in version 1, and refuses this one. */
+const VERSION = 2;
+const MOVED = "local/moved";
+const SLOW_MS = 3_000;
+
+const unmoved = browserStore(SITE_STORE);
 let opened: Promise<Database> | undefined;
 
+/** This site's store. */
+export const store: BrowserStore = whenReady(unmoved, openDatabase);
+
+/** Whether opening takes long, as it does while a tab with an earlier release is open. */
+export const isOpeningSlowly: Store<boolean> = createStore(false);
+
 /**
- * Opens this origin's database, once per page load.
+ * Opens the caches once per page load, and moves what earlier releases stored.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE` when the browser keeps nothing: private windows of some browsers, a full disk.
  */
@@ -40,12 +50,11 @@ export function openDatabase(): Promise<Database> {
 }
 
 async function open(): Promise<Database> {
+  const timer = setTimeout(() => isOpeningSlowly.set(true), SLOW_MS);
   try {
     const database = await openDB<QuorateSchema>(NAME, VERSION, {
-      upgrade(db) {
-        for (const store of ["jobs", "queries", "subjects", "drafts", "settings", "logs", "cursors"] as const) {
-          db.createObjectStore(store);
-        }
+      upgrade(db, oldVersion) {
+        if (oldVersion === 0) for (const name of ["settings", "logs", "cursors"] as const) db.createObjectStore(name);
       },
       // A newer version of the app in another tab wants to change the stores: make way, the next call opens again.
       blocking: () => {
@@ -56,11 +65,25 @@ async function open(): Promise<Database> {
         opened = undefined;
       },
     });
+
+    await Promise.all([unmoved.getKey(), finishUpgrade(database as IDBPDatabase)]);
     return database;
   } catch (cause) {
     opened = undefined;
-    throw unavailable(cause);
+    throw storageUnavailable(cause);
+  } finally {
+    clearTimeout(timer);
+    isOpeningSlowly.set(false);
   }
+}
+
+async function finishUpgrade(database: IDBPDatabase): Promise<void> {
+  const wasVersion1 = database.objectStoreNames.contains("jobs");
+  if (!wasVersion1 || (await database.get("settings", MOVED)) === true) return;
+
+  const { moveReleasedData } = await import("./released-data.ts");
+  await moveReleasedData(database, unmoved);
+  await database.put("settings", true, MOVED);
 }
 
 /** Whether this browser lets the app store anything. */
@@ -69,44 +92,6 @@ export function hasStorage(): Promise<boolean> {
     () => true,
     () => false,
   );
-}
-
-/** The error for a failed write. */
-export function unavailable(cause: unknown): FatalError {
-  return new FatalError(
-    "STORAGE_UNAVAILABLE",
-    "This browser couldn't save your keys, so nothing was sent. Leave private browsing, allow storage for this site or free some space, then try again.",
-    { cause },
-  );
-}
-
-type DurableStore = "jobs" | "queries" | "subjects" | "drafts" | "settings";
-
-/**
- * Writes one entry, durable when the promise resolves.
- *
- * @param value - Undefined deletes the entry.
- * @throws FatalError `STORAGE_UNAVAILABLE`.
- */
-export async function putDurably(store: DurableStore, key: string, value: unknown): Promise<void> {
-  await putAllDurably(store, { [key]: value });
-}
-
-/** Like {@link putDurably}, for several entries in one transaction. */
-export async function putAllDurably(store: DurableStore, entries: Readonly<Record<string, unknown>>): Promise<void> {
-  const database = await openDatabase();
-
-  try {
-    const transaction = database.transaction(store, "readwrite", { durability: "strict" });
-    const writes = Object.entries(entries).map(([key, value]) =>
-      value === undefined ? transaction.store.delete(key) : transaction.store.put(value as never, key),
-    );
-    await Promise.all([...writes, transaction.done]);
-  } catch (cause) {
-    throw unavailable(cause);
-  }
-
-  for (const key of Object.keys(entries)) notify(store, key);
 }
 
 /** Opens a channel to the other tabs. A browser that denies storage may have none. */
@@ -119,7 +104,7 @@ export function openChannel(name: string): BroadcastChannel | undefined {
 }
 
 /** A change that another tab, or this one, made. */
-export type Change = { readonly store: keyof QuorateSchema | "runs"; readonly key: string };
+export type Change = { readonly store: Section; readonly key: string };
 
 const listeners = new Set<(change: Change) => void>();
 const channel = openChannel("changes");
@@ -132,8 +117,8 @@ function tell(change: Change): void {
 }
 
 /** Says that an entry changed, here and in other tabs. */
-export function notify(store: Change["store"], key: string): void {
-  const change: Change = { store, key };
+export function notify(section: Section, key: string): void {
+  const change: Change = { store: section, key };
   tell(change);
   channel?.postMessage(change);
 }
@@ -160,6 +145,6 @@ export async function exclusively<T>(name: string, task: () => Promise<T>): Prom
  */
 export async function getLocks(): Promise<LockManager> {
   await openDatabase();
-  if (navigator.locks === undefined) throw unavailable(new TypeError("navigator.locks is missing"));
+  if (navigator.locks === undefined) throw storageUnavailable(new TypeError("navigator.locks is missing"));
   return navigator.locks;
 }

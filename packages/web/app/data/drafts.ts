@@ -1,6 +1,6 @@
 // Saves unsent forms. A form shows a change before it's on disk, and a browser aborts the writes of a page that
 // unloads, so the page asks before it's left during a write.
-import { openDatabase, putAllDurably } from "./db.ts";
+import { readValues, writeValues } from "./values.ts";
 
 /** Values by key. Undefined deletes an entry. */
 export type DraftEntries = Readonly<Record<string, unknown>>;
@@ -29,7 +29,7 @@ async function writeQueued(): Promise<void> {
   queued = undefined;
 
   try {
-    await putAllDurably("drafts", entries);
+    await writeValues("drafts", entries);
   } finally {
     if (queued === undefined) removeEventListener("beforeunload", confirmLeaving);
   }
@@ -39,6 +39,5 @@ async function writeQueued(): Promise<void> {
 export async function readDrafts(keys: readonly string[]): Promise<readonly unknown[]> {
   await lastWrite.catch(() => {});
 
-  const { store } = (await openDatabase()).transaction("drafts");
-  return await Promise.all(keys.map((key) => store.get(key)));
+  return await readValues("drafts", keys);
 }

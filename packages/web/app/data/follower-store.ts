@@ -1,6 +1,7 @@
 import { applyUpdate, type Batch, type FollowerSnapshot, type FollowerStore } from "@quorate/chain/internal";
+import { storageUnavailable } from "@quorate/sdk/internal";
 import type { IDBPTransaction } from "idb";
-import { notify, openDatabase, type QuorateSchema, unavailable } from "./db.ts";
+import { notify, openDatabase, type QuorateSchema } from "./db.ts";
 import { gapsSetting } from "./gaps.ts";
 import type { StoredLog } from "./log.ts";
 
@@ -39,7 +40,7 @@ export function followerStore(network: string, onOvertaken?: () => void): Follow
       } catch (cause) {
         // The handler's own error: nothing of the batch is kept.
         await abort(transaction);
-        throw cause instanceof DOMException ? unavailable(cause) : cause;
+        throw cause instanceof DOMException ? storageUnavailable(cause) : cause;
       }
     },
   };
@@ -121,7 +122,7 @@ export async function adoptHistory(
     await transaction.done;
   } catch (cause) {
     await abort(transaction);
-    throw unavailable(cause);
+    throw storageUnavailable(cause);
   }
   notify("settings", historySetting(network));
 }

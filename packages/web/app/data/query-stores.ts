@@ -1,47 +1,37 @@
+import { sealSection } from "@quorate/sdk/internal";
 import {
   decodeQueryRecord,
   decodeSubjectState,
   encodeQueryRecord,
   encodeSubjectState,
-  type QueryRecord,
   type QueryStore,
   type SubjectStore,
 } from "@quorate/sdk/internal/queries";
-import { openDatabase, putDurably } from "./db.ts";
+import { store } from "./db.ts";
+import { listReadable, withNotices } from "./stores.ts";
 
-/** The asker's store in IndexedDB; entries that cannot be read are left out of lists. */
+const queries = withNotices("queries", sealSection(store, "queries", "query"));
+const subjects = withNotices("subjects", sealSection(store, "subjects", "subject"));
+
+/** The asker's store. */
 export const queryStore: QueryStore = {
-  async put(record) {
-    await putDurably("queries", record.queryId.toLowerCase(), encodeQueryRecord(record));
-  },
+  put: (record) => queries.put(record.queryId, encodeQueryRecord(record)),
   async get(queryId) {
-    const text = await (await openDatabase()).get("queries", queryId.toLowerCase());
+    const text = await queries.get(queryId);
     return text === undefined ? undefined : decodeQueryRecord(text);
   },
   async list() {
-    const texts = await (await openDatabase()).getAll("queries");
-    return texts.flatMap(readable).sort((a, b) => a.createdAt - b.createdAt || (a.queryId < b.queryId ? -1 : 1));
+    const records = await listReadable(await queries.ids(), queryStore.get);
+    return records.sort((a, b) => a.createdAt - b.createdAt || (a.queryId < b.queryId ? -1 : 1));
   },
-  async delete(queryId) {
-    await putDurably("queries", queryId.toLowerCase(), undefined);
-  },
+  delete: queries.delete,
 };
 
-/** The subject's store in IndexedDB. */
+/** The subject's store. */
 export const subjectStore: SubjectStore = {
-  async put(state) {
-    await putDurably("subjects", state.stateId.toLowerCase(), encodeSubjectState(state));
-  },
+  put: (state) => subjects.put(state.stateId, encodeSubjectState(state)),
   async get(stateId) {
-    const text = await (await openDatabase()).get("subjects", stateId.toLowerCase());
+    const text = await subjects.get(stateId);
     return text === undefined ? undefined : decodeSubjectState(text);
   },
 };
-
-function readable(text: string): QueryRecord[] {
-  try {
-    return [decodeQueryRecord(text)];
-  } catch {
-    return [];
-  }
-}

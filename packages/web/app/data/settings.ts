@@ -1,5 +1,8 @@
+import { storageUnavailable } from "@quorate/sdk/internal";
 import { useSyncExternalStore } from "react";
-import { hasStorage, onChange, openDatabase, putDurably } from "./db.ts";
+import { hasStorage, notify, onChange, openDatabase } from "./db.ts";
+import { isCached } from "./value-records.ts";
+import { readValues, writeValues } from "./values.ts";
 
 type Entry = { value: unknown; isLoaded: boolean; loading?: Promise<void> | undefined };
 
@@ -40,7 +43,10 @@ onChange(({ store, key }) => {
 /** Reads a setting once. */
 export async function readSetting<T>(key: string): Promise<T | undefined> {
   if (await isInMemory(key)) return getEntry(key).value as T | undefined;
-  return (await (await openDatabase()).get("settings", key)) as T | undefined;
+  if (isCached(key)) return (await (await openDatabase()).get("settings", key)) as T | undefined;
+
+  const [value] = await readValues("settings", [key]);
+  return value as T | undefined;
 }
 
 /**
@@ -50,7 +56,18 @@ export async function readSetting<T>(key: string): Promise<T | undefined> {
  */
 export async function writeSetting(key: string, value: unknown): Promise<void> {
   if (await isInMemory(key)) show(key, value);
-  else await putDurably("settings", key, value);
+  else if (isCached(key)) await writeCached(key, value);
+  else await writeValues("settings", { [key]: value });
+}
+
+async function writeCached(key: string, value: unknown): Promise<void> {
+  const database = await openDatabase();
+  try {
+    await (value === undefined ? database.delete("settings", key) : database.put("settings", value, key));
+  } catch (cause) {
+    throw storageUnavailable(cause);
+  }
+  notify("settings", key);
 }
 
 /** A setting as a component sees it. */

@@ -1,44 +1,39 @@
-import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk/internal/steps";
-import { browserRunStore, type RunStore } from "@quorate/sdk/jobs";
-import { notify, openDatabase, putDurably } from "./db.ts";
+// The SDK's stores, on this site's store. Every tab hears of a change.
+import { openSection, sealSection } from "@quorate/sdk/internal";
+import { type RequesterKeyStore, sortRecords, toKeyStore } from "@quorate/sdk/internal/steps";
+import type { RunStore } from "@quorate/sdk/jobs";
+import type { Hex } from "viem";
+import { notify, type Section, store } from "./db.ts";
+import { skipUnreadable } from "./value-records.ts";
 
-/** The requester's key store in IndexedDB. Lists skip damaged records, which `damagedRecords` reports. */
-export const jobStore: RequesterKeyStore = {
-  async put(record) {
-    await putDurably("jobs", record.jobId.toLowerCase(), encodeJobRecord(record));
-  },
-  async get(jobId) {
-    const text = await (await openDatabase()).get("jobs", jobId.toLowerCase());
-    return text === undefined ? undefined : decodeJobRecord(text);
-  },
-  async list() {
-    const texts = await (await openDatabase()).getAll("jobs");
-    return texts.flatMap(readable).sort((a, b) => a.createdAt - b.createdAt || (a.jobId < b.jobId ? -1 : 1));
-  },
-  async delete(jobId) {
-    await putDurably("jobs", jobId.toLowerCase(), undefined);
-  },
-};
+type Writable<Id> = { put(id: Id, text: string): Promise<void>; delete(id: Id): Promise<void> };
 
-function readable(text: string): JobRecord[] {
-  try {
-    return [decodeJobRecord(text)];
-  } catch {
-    return [];
-  }
+/** Makes a section's writes tell every tab. It stores nothing in the clear beside a record, not even a job's name. */
+export function withNotices<Id extends string, Records extends Writable<Id>>(
+  section: Section,
+  records: Records & Writable<Id>,
+): Records {
+  return {
+    ...records,
+    put: (id: Id, text: string) => records.put(id, text).then(() => notify(section, id.toLowerCase())),
+    delete: (id: Id) => records.delete(id).then(() => notify(section, id.toLowerCase())),
+  };
 }
 
-const runs = browserRunStore();
+/** Reads records, and leaves out damaged ones, which the account page reports. */
+export async function listReadable<T>(ids: readonly Hex[], read: (id: Hex) => Promise<T | undefined>): Promise<T[]> {
+  const found = await Promise.all(ids.map((id) => read(id).catch(skipUnreadable)));
+  return found.filter((record) => record !== undefined);
+}
 
-/** The progress of runs and batches. Every tab hears of a change, as `runs`. */
-export const runStore: RunStore = {
-  ...runs,
-  async put(key, value) {
-    await runs.put(key, value);
-    notify("runs", key);
-  },
-  async delete(key) {
-    await runs.delete(key);
-    notify("runs", key);
-  },
+const jobRecords = withNotices("jobs", sealSection(store, "jobs", "job"));
+const jobs = toKeyStore(jobRecords);
+
+/** The requester's key store. */
+export const jobStore: RequesterKeyStore = {
+  ...jobs,
+  list: async () => sortRecords(await listReadable(await jobRecords.ids(), jobs.get)),
 };
+
+/** The progress of runs and batches. */
+export const runStore: RunStore = withNotices("runs", openSection(store, "runs"));

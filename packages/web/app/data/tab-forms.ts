@@ -1,4 +1,4 @@
-import { openDatabase } from "./db.ts";
+import { openDatabase, store } from "./db.ts";
 
 /** What a form is for; also the key of the first one in the store of drafts. */
 export type FormKind = "request" | "ask";
@@ -17,7 +17,7 @@ export function ownForm(kind: FormKind): Promise<string> {
 
 /** Keys of all forms of a kind that are kept. */
 async function storedForms(kind: FormKind): Promise<readonly string[]> {
-  const keys = await (await openDatabase()).getAllKeys("drafts");
+  const keys = (await store.keys(`drafts/${kind}`)).map((key) => key.slice("drafts/".length).replace("-", "/"));
   return keys.filter((key) => key.replace(/\/\d+$/, "") === kind);
 }
 

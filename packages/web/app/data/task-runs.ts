@@ -20,6 +20,8 @@ export type TaskRun = {
   readonly purse?: Hex | undefined;
   /** Absent if that key was derived from a signature that others may have seen. */
   readonly isPursePrivate?: boolean | undefined;
+  /** Whether that key can be derived again, from the wallet or a backup. Any other gets money only after a backup. */
+  readonly isPurseDerivable?: boolean | undefined;
   /** `full` while the paying account is funded, and `empty` once the remainder is returned. */
   readonly purseState?: "full" | "empty" | undefined;
   /** Tasks. */

@@ -15,7 +15,7 @@ export function EvictionNote({ children }: { readonly children?: ReactNode }): R
       </p>
       <div className="row">
         {children}
-        <ButtonLink isSmall kind="quiet" href={routes.account}>
+        <ButtonLink isSmall kind="quiet" href={routes.keys("backup")}>
           Back up all keys
         </ButtonLink>
       </div>

@@ -114,7 +114,7 @@ export function WalletButtons({
           >
             Use a test wallet
           </Button>
-          <p className="soft small">It comes with 5,000 test dollars. This browser keeps its key, unprotected.</p>
+          <p className="soft small">It comes with 5,000 test dollars. Only this browser has its key.</p>
         </>
       )}
       {hasWallet && networks.walletConnect === undefined ? undefined : (

@@ -25,7 +25,7 @@ test("a job's settings are never saved without its files", async ({ visit }) => 
   await price.fill("145");
   await reloadWhenSaved(page);
 
-  await failWritesOf(page, "request/files");
+  await failWritesOf(page, "drafts/request-files");
   await getFiles(page)
     .getByRole("button", { name: /^Remove/ })
     .click();

@@ -3,18 +3,14 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { rewardOf } from "@quorate/programs";
 import { assertAccessible, savePicture } from "../support/looks.ts";
+import { readStored } from "../support/stored.ts";
 import { expect, test } from "./fixtures.ts";
 
 const ACCOUNTS = ["3", "1", "2"].map((digit) => `0x${digit.repeat(40)}`);
 const LIST = `account,amount\n${ACCOUNTS.map((account, n) => `${account},${n + 5}`).join("\n")}\n`;
 
-function readSavedForm(page: Page): Promise<string> {
-  return page.evaluate(async () => {
-    const finish = <Value>(request: IDBRequest<Value>): Promise<Value> =>
-      new Promise((resolve) => request.addEventListener("success", () => resolve(request.result)));
-    const database = await finish(indexedDB.open("quorate"));
-    return JSON.stringify(await finish(database.transaction("drafts").objectStore("drafts").get("request")));
-  });
+async function readSavedForm(page: Page): Promise<string> {
+  return JSON.stringify((await readStored(page))["drafts/request"]?.value ?? {});
 }
 
 test("a sponsor chooses a tree, sees its leaf, and saves all proofs", async ({ visit }) => {

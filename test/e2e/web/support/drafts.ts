@@ -24,14 +24,14 @@ export async function reloadTooEarly(page: Page, change: () => Promise<void>): P
   await reloadWhenSaved(page);
 }
 
-/** Delays all writes of drafts, like a slow disk, until the returned function is called. */
+/** Delays all writes, like a slow disk, until the returned function is called. */
 async function holdDraftWrites(page: Page): Promise<() => Promise<void>> {
   const hold = await page.evaluateHandle(async () => {
-    const opening = indexedDB.open("quorate");
+    const opening = indexedDB.open("quorate/store");
     await new Promise((resolve) => opening.addEventListener("success", resolve));
 
     const state = { isHeld: true };
-    const store = opening.result.transaction("drafts", "readwrite").objectStore("drafts");
+    const store = opening.result.transaction("records", "readwrite").objectStore("records");
     const keepBusy = (): void => {
       if (state.isHeld) store.count().addEventListener("success", keepBusy);
     };

@@ -5,8 +5,9 @@ import type { JobMarket } from "./local-market.ts";
 export async function startSite(
   market: JobMarket,
   settings: Partial<SiteConfig>,
+  folder?: string,
 ): Promise<AsyncDisposable & { readonly url: string }> {
   const config = parseSiteConfig({ version: 1, networks: [market.network], ...settings });
-  const { url, stop } = await startWeb({ port: 0, config });
+  const { url, stop } = await startWeb({ port: 0, config, ...(folder && { folder }) });
   return { url, [Symbol.asyncDispose]: stop };
 }

@@ -64,7 +64,7 @@ export function contextOptions(market: JobMarket, options: VisitorOptions): Brow
   };
 }
 
-/** The app's database (packages/web/app/data/db.ts) with a user's records. */
+/** A user's records as 0.6.0 stored them. The app encrypts them, under a key that a storage state couldn't carry. */
 function storageState(market: JobMarket, { stored }: User): NonNullable<BrowserContextOptions["storageState"]> {
   const empty = { jobs: {}, queries: {}, subjects: {}, drafts: {}, settings: {}, logs: {}, cursors: {} };
   const stores = Object.entries({ ...empty, ...stored }).map(([name, entries]) => ({

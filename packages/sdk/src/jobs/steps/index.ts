@@ -25,6 +25,6 @@ export { NO_EVIDENCE_WARNING } from "./results/certify-job.ts";
 export { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
 export type { ChainWait } from "./results/wait-for-finality.ts";
 export { deriveJobKeys, publicSecret } from "./storage/derive-job-keys.ts";
-export { memoryKeyStore } from "./storage/key-store.ts";
+export { memoryKeyStore, sortRecords, toKeyStore } from "./storage/key-store.ts";
 export { decodeJobRecord, encodeJobRecord, type JobRecord } from "./storage/record.ts";
 export { buildJobView, type JobView, type SeatState, type SeatView } from "./tracking/job-view.ts";

@@ -9,6 +9,7 @@ import {
   useSpendable,
   useToken,
 } from "../../connection/index.ts";
+import { useAddressQuery } from "../../lib/location.ts";
 import { useIsHistoryPartial, useMarket } from "../../market/index.ts";
 import { sumEntries } from "../../market/ledger.ts";
 import { TokenChoice, useTokenChoice } from "../../parts/token-choice.tsx";
@@ -43,6 +44,15 @@ export default function AccountPage(): ReactNode {
     return <RunMoney tokens={[...listed, ...unlisted]} account={account} />;
   };
 
+  // Whoever came for a backup finds it first.
+  const action = useAddressQuery()[0].get("keys");
+  const keys = (
+    <div className={`grid-2 ${styles.more}`}>
+      <KeysCard action={action} />
+      {renderAccountExtras()}
+    </div>
+  );
+
   return (
     <Page
       title="Account"
@@ -58,6 +68,7 @@ export default function AccountPage(): ReactNode {
         </>
       }
     >
+      {action !== null && keys}
       {account === undefined ? (
         <Empty>
           <p>Connect a wallet to see its balance and activity.</p>
@@ -71,10 +82,7 @@ export default function AccountPage(): ReactNode {
           ))}
         </>
       )}
-      <div className={`grid-2 ${styles.more}`}>
-        <KeysCard />
-        {renderAccountExtras()}
-      </div>
+      {action === null && keys}
     </Page>
   );
 }

@@ -1,8 +1,11 @@
-import { type ReactNode, useState } from "react";
+import { useQuery } from "@tanstack/react-query";
+import { type ReactNode, useEffect, useState } from "react";
+import type { Hex } from "viem";
+import { privateKeyToAddress } from "viem/accounts";
 import { useDisconnect } from "wagmi";
-import { BURNER_KEY_SETTING, burnerKey } from "../../connection/burner.ts";
-import { writeSetting } from "../../data/settings.ts";
-import { Button, Card, CopyButton, ErrorNote, Note } from "../../ui/index.ts";
+import { onChange } from "../../data/db.ts";
+import { BURNER_SETTING, burnerKey, deleteBurner, listOtherBurners, switchBurner } from "../../data/test-wallets.ts";
+import { Button, Card, CopyButton, ErrorNote, Hash, Note } from "../../ui/index.ts";
 
 /** The burner wallet's key: shown, copied, replaced. */
 export function BurnerCard(): ReactNode {
@@ -13,7 +16,7 @@ export function BurnerCard(): ReactNode {
   const replace = async (): Promise<void> => {
     try {
       await disconnect({});
-      await writeSetting(BURNER_KEY_SETTING, undefined);
+      await deleteBurner();
     } catch (thrown) {
       setError(thrown);
     }
@@ -21,7 +24,7 @@ export function BurnerCard(): ReactNode {
   return (
     <Card isPlain title="Test wallet">
       <div className="stack">
-        <p className="soft">This browser stores its key unencrypted. Use it only with test dollars.</p>
+        <p className="soft">Its key is in this browser and in your backups. Use it only with test dollars.</p>
         <div className="row">
           <Button
             isSmall
@@ -59,8 +62,36 @@ export function BurnerCard(): ReactNode {
             </div>
           </Note>
         ) : undefined}
+        <OtherWallets onError={setError} />
         {error ? <ErrorNote error={error} /> : undefined}
       </div>
     </Card>
+  );
+}
+
+function OtherWallets({ onError }: { readonly onError: (error: unknown) => void }): ReactNode {
+  const { data: keys = [], refetch } = useQuery({
+    queryKey: ["test wallets"],
+    queryFn: listOtherBurners,
+    networkMode: "always",
+    gcTime: 0,
+  });
+  useEffect(() => onChange(({ key }) => void (key.startsWith(BURNER_SETTING) && refetch())), [refetch]);
+  if (keys.length === 0) return undefined;
+
+  // Every client on the page has the current key.
+  const choose = (key: Hex): void => void switchBurner(key).then(() => location.reload(), onError);
+  return (
+    <>
+      <p>This browser has other test wallets too. You can switch back at any time.</p>
+      {keys.map((key) => (
+        <div className="row" key={key}>
+          <Hash value={privateKeyToAddress(key)} label="address" />
+          <Button isSmall onPress={() => choose(key)}>
+            Switch to this wallet
+          </Button>
+        </div>
+      ))}
+    </>
   );
 }

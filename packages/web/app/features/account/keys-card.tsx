@@ -1,81 +1,61 @@
 import { useQuery } from "@tanstack/react-query";
-import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
 import { unlockSecret, useSecret, useSession } from "../../connection/index.ts";
-import {
-  type BackedUp,
-  backedUp,
-  damagedRecords,
-  type ImportPlan,
-  importRecords,
-  MIN_PASSPHRASE_LENGTH,
-  planImport,
-  readRecords,
-} from "../../data/backup.ts";
-import { onChange } from "../../data/db.ts";
-import { count, formatInteger } from "../../lib/format.ts";
-import { saveText } from "../../lib/save.ts";
+import { count } from "../../lib/format.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { SharedSignatures } from "../../parts/shared-signatures.tsx";
-import { Button, Card, Disclosure, ErrorNote, Facts, FileDrop, Note, TextField, Wait } from "../../ui/index.ts";
-
-const titles: Readonly<Record<BackedUp, string>> = {
-  jobs: "Jobs you requested",
-  runs: "Their budgets and rounds",
-  evidence: "Proof of who agreed on their results",
-  queries: "Questions you asked",
-  subjects: "What you consented to",
-  purses: "Accounts that pay for runs",
-  recoveryKeys: "Recovery keys for your records",
-};
+import { Button, Card, Disclosure, ErrorNote, Note, Wait } from "../../ui/index.ts";
+import { EntryList } from "./entry-list.tsx";
 
 /** Loaded lazily, because nothing else on the page needs the requester's client. */
 const FoundJobs = lazy(() => import("./found-jobs.tsx"));
+const BackupForm = lazy(() => import("../../parts/backup-form.tsx"));
+const RestoreForm = lazy(() => import("./restore-form.tsx"));
 
-/** Lists the keys in this browser, with controls to back them up and restore them. */
-export function KeysCard(): ReactNode {
-  const { data, error, refetch } = useQuery({ queryKey: ["records"], queryFn: readRecords });
-  useEffect(
-    () =>
-      onChange(({ store }) => {
-        if (store === "settings" || backedUp.some((name) => name === store)) void refetch();
-      }),
-    [refetch],
-  );
-  const damaged = data === undefined ? undefined : damagedRecords(data);
-  const bad = backedUp.flatMap((store) => (damaged?.[store] ?? []).map((key) => `${titles[store]}: ${key}`));
+/** Backs up and restores what this browser has, and reports what it can't read. */
+export function KeysCard({ action }: { readonly action: string | null }): ReactNode {
+  const {
+    data: damaged = [],
+    error,
+    refetch,
+  } = useQuery({
+    queryKey: ["damaged records"],
+    queryFn: async () => (await import("../../data/restore.ts")).listDamaged(),
+    networkMode: "always",
+  });
+
   return (
     <Card isPlain title="Keys in this browser">
       <div className="stack">
         <p className="soft">
-          They open your results and answers. Anyone who uses this browser can read them, and clearing its data deletes
-          them. Your wallet's own money isn't affected.
+          They open your results and answers, and hold the money of a test wallet or a run with many inputs. Anyone who
+          uses this browser can use them, and clearing its data deletes them.
         </p>
         {error ? <ErrorNote error={error} /> : undefined}
-        {bad.length === 0 ? undefined : (
+        {damaged.length === 0 ? undefined : (
           <Note tone="bad">
             <p>
-              {count(bad.length, "entry", "entries")} can't be read. Restore them from a backup, or you can't open these
-              results.
+              {count(damaged.length, "entry", "entries")} can't be read. Restore them from a backup, or you can't open
+              these results.
             </p>
-            <ul className="small">
-              {bad.map((words) => (
-                <li key={words}>
-                  <code>{words}</code>
-                </li>
-              ))}
-            </ul>
+            <EntryList entries={damaged} />
           </Note>
         )}
-        <Disclosure title="Back them up to an encrypted file">
+        <Disclosure title="Back them up to an encrypted file" isOpenAtFirst={action === "backup"}>
           <div className="stack">
-            {data && (
-              <Facts rows={backedUp.map((store) => [titles[store], formatInteger(Object.keys(data[store]).length)])} />
-            )}
-            <Export />
+            <p>
+              The file also has your results' tables, your data, whom you trust or block, and your settings. Save a new
+              one after new jobs.
+            </p>
+            <Suspense>
+              <BackupForm />
+            </Suspense>
           </div>
         </Disclosure>
-        <Disclosure title="Restore them from a file">
-          <Import />
+        <Disclosure title="Restore them from a file" isOpenAtFirst={action === "restore"}>
+          <Suspense>
+            <RestoreForm onRestored={() => void refetch()} />
+          </Suspense>
         </Disclosure>
         <Unlock />
       </div>
@@ -112,159 +92,6 @@ function Unlock(): ReactNode {
         </Suspense>
       )}
       {error ? <ErrorNote error={error} /> : undefined}
-    </div>
-  );
-}
-
-function Export(): ReactNode {
-  const [passphrase, setPassphrase] = useState("");
-  const [again, setAgain] = useState("");
-  const { isBusy, error, run } = useTask();
-  const [isDone, setDone] = useState(false);
-  const isLong = passphrase.length >= MIN_PASSPHRASE_LENGTH;
-  const save = (): Promise<void> => {
-    setDone(false);
-    return run(async () => {
-      const { exportBackup } = await import("../../data/backup-file.ts");
-      saveText("quorate-keys.json", await exportBackup(await readRecords(), passphrase));
-      setDone(true);
-      setPassphrase("");
-      setAgain("");
-    });
-  };
-  return (
-    <div className="stack">
-      <p>Only this passphrase opens the file, and nobody can reset it.</p>
-      <div className="grid-2">
-        <TextField
-          label="Passphrase for the file"
-          type="password"
-          value={passphrase}
-          onChange={setPassphrase}
-          hint={`${MIN_PASSPHRASE_LENGTH} characters or more. Several words are best.`}
-        />
-        <TextField
-          label="Repeat the passphrase"
-          type="password"
-          value={again}
-          onChange={setAgain}
-          error={again !== "" && again !== passphrase ? "The passphrases don't match." : undefined}
-        />
-      </div>
-      <div className="row">
-        <Button isDisabled={!isLong || again !== passphrase || isBusy} onPress={() => void save()}>
-          Export the keys
-        </Button>
-        {isBusy ? <Wait>Encrypting</Wait> : undefined}
-      </div>
-      {error ? <ErrorNote error={error} /> : undefined}
-      {isDone ? (
-        <Note tone="good">
-          <p>quorate-keys.json is in your downloads. Keep the passphrase somewhere else.</p>
-        </Note>
-      ) : undefined}
-    </div>
-  );
-}
-
-function Import(): ReactNode {
-  const [file, setFile] = useState<File>();
-  const [passphrase, setPassphrase] = useState("");
-  const [plan, setPlan] = useState<ImportPlan>();
-  const { isBusy, error, run } = useTask();
-  const [done, setDone] = useState<string>();
-  const open = (chosen: File): Promise<void> =>
-    run(async () => {
-      const { openBackup } = await import("../../data/backup-file.ts");
-      setPlan(planImport(await openBackup(chosen, passphrase), await readRecords()));
-    });
-  const take = (entries: ImportPlan["add"]): Promise<void> =>
-    run(async () => {
-      await importRecords(entries);
-      setDone(`${count(entries.length, "record is", "records are")} in this browser now.`);
-      setPlan(undefined);
-      setFile(undefined);
-      setPassphrase("");
-    });
-  return (
-    <div className="stack">
-      <FileDrop
-        label={file === undefined ? "Drop the exported file here" : file.name}
-        button="Choose the file"
-        accept={[".json", "application/json"]}
-        onFiles={([chosen]) => {
-          setFile(chosen);
-          setPlan(undefined);
-          setDone(undefined);
-        }}
-      />
-      <TextField label="Its passphrase" type="password" value={passphrase} onChange={setPassphrase} />
-      <div className="row">
-        <Button
-          isDisabled={file === undefined || passphrase === "" || isBusy}
-          onPress={() => {
-            if (file !== undefined) void open(file);
-          }}
-        >
-          Open the file
-        </Button>
-        {isBusy ? <Wait>Opening the file</Wait> : undefined}
-      </div>
-      {error ? <ErrorNote error={error} /> : undefined}
-      {done === undefined ? undefined : (
-        <Note tone="good">
-          <p>{done}</p>
-        </Note>
-      )}
-      {plan === undefined ? undefined : <Plan plan={plan} isBusy={isBusy} onTake={(entries) => void take(entries)} />}
-    </div>
-  );
-}
-
-function Plan({
-  plan: { add, same, differs, damaged },
-  isBusy,
-  onTake,
-}: {
-  readonly plan: ImportPlan;
-  readonly isBusy: boolean;
-  readonly onTake: (entries: ImportPlan["add"]) => void;
-}): ReactNode {
-  return (
-    <div className="stack">
-      <Facts
-        rows={[
-          ["New here", count(add.length, "record")],
-          ["Already here", count(same.length, "record")],
-          ["Different here", count(differs.length, "record")],
-          ["Unreadable", count(damaged.length, "record")],
-        ]}
-      />
-      <div className="row">
-        <Button isDisabled={add.length === 0 || isBusy} onPress={() => onTake(add)}>
-          Add what is new
-        </Button>
-        {add.length === 0 ? <span className="soft small">The file holds nothing new.</span> : undefined}
-      </div>
-      {differs.length === 0 ? undefined : (
-        <Note tone="warn">
-          <p>
-            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} different from what's
-            here. If you replace a newer record, this browser may forget that you paid for a job. Only go ahead if you
-            know the file is newer.
-          </p>
-          <ul className="small">
-            {differs.map(({ store, key }) => (
-              <li key={key}>
-                {titles[store]}: <code>{key}</code>
-              </li>
-            ))}
-          </ul>
-          <Button kind="danger" isSmall isDisabled={isBusy} onPress={() => onTake(differs)}>
-            Replace them with the file's
-          </Button>
-        </Note>
-      )}
     </div>
   );
 }

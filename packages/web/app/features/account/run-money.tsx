@@ -10,6 +10,7 @@ import {
   useSession,
 } from "../../connection/index.ts";
 import { readPayingKeys } from "../../data/paying-keys.ts";
+import { readPayingSeeds } from "../../data/paying-seeds.ts";
 import { useTaskRuns } from "../../data/task-runs.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, ErrorNote, Note, Wait } from "../../ui/index.ts";
@@ -31,7 +32,7 @@ export function RunMoney({
   const { isBusy, error, run } = useTask();
   const look = async (): Promise<void> => {
     const known = new Set((runs ?? []).map(({ purse }) => purse));
-    const stored = await readPayingKeys(account.address);
+    const stored = { keys: await readPayingKeys(account.address), seeds: await readPayingSeeds() };
     setFound((await findPayingAccounts(jobs, tokens, stored)).filter(({ key }) => !known.has(key)));
   };
   const takeBack = async ({ key, token }: FoundAccount): Promise<void> => {

@@ -1,23 +1,28 @@
-import { browserRecords } from "../../../store/browser-records.ts";
-import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
-import { decodeJobRecord, encodeJobRecord } from "./record.ts";
+import { sealSection } from "../../../store/browser-store.ts";
+import { openBrowserStore } from "../../../store/open-browser-store.ts";
+import { type RequesterKeyStore, toKeyStore } from "./key-store.ts";
+
+type Page = { navigator?: { storage?: { persist?(): Promise<boolean> } } };
 
 /**
- * Stores a requester's jobs and their keys in IndexedDB. Every page of the site can read them, and clearing the site's
- * data loses the results.
+ * Stores a requester's jobs and their keys in IndexedDB, encrypted under a key that can't be exported, and asks the
+ * browser not to evict them. Every page of the site can still read them, and clearing the site's data loses the results.
  *
- * @param name The database's name.
- * @throws Each call: FatalError `STORAGE_UNAVAILABLE`.
+ * @param name Keeps it apart from the site's other stores.
+ * @throws Each call: FatalError `STORAGE_UNAVAILABLE`, `KEY_STORE_DAMAGED`, `KEY_STORE_PASSPHRASE_WRONG`;
+ *   RetryableError `STORAGE_IN_USE`.
  */
-export function browserKeyStore(name = "quorate-jobs"): RequesterKeyStore {
-  const records = browserRecords(name);
+export function browserKeyStore(name?: string): RequesterKeyStore {
+  const keyStore = toKeyStore(sealSection(openBrowserStore(name), "jobs", "job"));
+  let hasAsked = false;
+
   return {
-    put: (record) => records.put(record.jobId, encodeJobRecord(record)),
-    async get(jobId) {
-      const text = await records.get(jobId);
-      return text === undefined ? undefined : decodeJobRecord(text);
+    ...keyStore,
+    put(record) {
+      // Firefox asks the user, so nothing waits for the answer.
+      if (!hasAsked) (globalThis as Page).navigator?.storage?.persist?.().catch(() => {});
+      hasAsked = true;
+      return keyStore.put(record);
     },
-    list: async () => sortRecords((await records.list()).map(decodeJobRecord)),
-    delete: (jobId) => records.delete(jobId),
   };
 }

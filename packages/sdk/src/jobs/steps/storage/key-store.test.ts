@@ -6,7 +6,9 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { requirementsOf } from "@quorate/core/internal";
 import { assertCode, buildManifest, buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
+import { openDB } from "idb";
 import { getAddress } from "viem";
+import { browserStore } from "../../../store/browser-store.ts";
 import { browserKeyStore } from "./browser-key-store.ts";
 import { fileKeyStore } from "./file-key-store.ts";
 import { memoryKeyStore, type RequesterKeyStore } from "./key-store.ts";
@@ -74,6 +76,21 @@ async function checkStore(store: RequesterKeyStore): Promise<void> {
 test("the memory store puts, replaces, lists by age and deletes", () => checkStore(memoryKeyStore()));
 
 test("the browser store puts, replaces, lists by age and deletes", () => checkStore(browserKeyStore()));
+
+test("the browser store encrypts a release's records, and new ones, under a key that can't be exported", async () => {
+  const [earlier, later] = [makeRecord(1), makeRecord(2)];
+  const released = await openDB("site", 1, { upgrade: (database) => void database.createObjectStore("records") });
+  await released.put("records", encodeJobRecord(earlier), earlier.jobId);
+  released.close();
+
+  await browserKeyStore("site").put(later);
+  assert.deepEqual(await browserKeyStore("site").list(), [earlier, later]);
+
+  const store = browserStore("site");
+  for (const { jobId } of [earlier, later]) assert.equal((await store.get(`jobs/${jobId}`))?.includes(SECRET), false);
+  assert.equal(await (await openDB("site")).count("records"), 0);
+  await assert.rejects(crypto.subtle.exportKey("raw", (await store.getKey()) as never), /not extractable/);
+});
 
 test("the encrypted file store puts, replaces, lists by age and deletes", async (t) =>
   checkStore(fileKeyStore({ directory: await folder(t), passphrase: "correct horse" })));

@@ -4,7 +4,7 @@ import type { Statement } from "@quorate/proofs/internal";
 import type { StartedCheck } from "@quorate/sdk/internal/checks";
 import { MAX_QUERY_LABEL } from "@quorate/sdk/internal/queries";
 import type { Hex } from "viem";
-import { openDatabase } from "../../../data/db.ts";
+import { listSettings } from "../../../data/values.ts";
 import type { AskDraft } from "../ask-draft.ts";
 
 /** A check without a consent. */
@@ -27,9 +27,8 @@ export function checkSetting(networkKey: string, id: string): string {
 
 /** A network's checks without a consent, newest first. */
 export async function listOpenChecks(networkKey: string): Promise<readonly OpenCheck[]> {
-  const range = IDBKeyRange.bound(checkSetting(networkKey, ""), checkSetting(networkKey, "\uffff"));
-  const database = await openDatabase();
-  const checks = (await database.getAll("settings", range)) as OwnCheck[];
+  const stored = Object.entries(await listSettings<OwnCheck>("asked"));
+  const checks = stored.flatMap(([name, check]) => (name.startsWith(checkSetting(networkKey, "")) ? [check] : []));
   return checks.filter((check) => "started" in check).sort((a, b) => b.createdAt - a.createdAt);
 }
 

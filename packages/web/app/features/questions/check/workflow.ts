@@ -10,8 +10,8 @@ import {
 } from "@quorate/sdk/internal/checks";
 import type { QueryClient } from "@quorate/sdk/queries";
 import type { RelayClient } from "@quorate/wire";
-import { putAllDurably } from "../../../data/db.ts";
 import { readSetting, writeSetting } from "../../../data/settings.ts";
+import { writeValues } from "../../../data/values.ts";
 import { spending } from "../../../market/index.ts";
 import type { AskDraft } from "../ask-draft.ts";
 import { consentSetting } from "../consent-file.ts";
@@ -47,7 +47,7 @@ export async function receive(
   if (reply === "pending" || reply === "declined") return reply;
   if (typeof reply === "string") return "expired";
 
-  await putAllDurably("settings", {
+  await writeValues("settings", {
     [consentSetting(reply.query)]: reply,
     [checkSetting(session.networkKey, id)]: { version: 1, queryId: reply.query } satisfies OwnCheck,
     [recordSetting(toCheckKey(client, id))]: undefined,

@@ -5,6 +5,7 @@ import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
 import { requestPersistence } from "../../../data/persistence.ts";
 import { count, formatAmount, type Unit } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
+import { PaymentError } from "../../../parts/payment-error.tsx";
 import { filterSelected } from "../../../parts/supply.ts";
 import { routes } from "../../../routes.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
@@ -164,7 +165,7 @@ function Pay({
 
   return (
     <>
-      {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
+      {paying.error === undefined ? undefined : <PaymentError error={paying.error} />}
       {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
       {ready?.isFixed ? <p className="small">The winners are drawn. Paying buys their certificate.</p> : undefined}
       {linked && <LinkWarnings linked={linked} mayHaveOtherProviders={mayHaveOtherProviders} />}

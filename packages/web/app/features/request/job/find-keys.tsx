@@ -104,7 +104,7 @@ function Backup(): ReactNode {
   return (
     <>
       <p>Open it in the browser that requested it, or bring its keys here in a file.</p>
-      <ButtonLink isSmall href={routes.account}>
+      <ButtonLink isSmall href={routes.keys("restore")}>
         Bring keys from a file
       </ButtonLink>
     </>

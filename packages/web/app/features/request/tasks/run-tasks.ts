@@ -2,6 +2,7 @@ import { readGasPrice } from "@quorate/chain/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { getFunds } from "@quorate/sdk/actions";
 import type { JobClient } from "@quorate/sdk/jobs";
+import { requireBackup } from "../../../data/paying-seeds.ts";
 import {
   changeRun,
   countJobs,
@@ -43,7 +44,7 @@ export type RunPorts = {
 /**
  * Starts or resumes a batch, and runs it until all its jobs have ended. Open jobs continue if it stops.
  *
- * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
+ * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, `BACKUP_NEEDED`, the signal's reason.
  */
 export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   const { network, payer, onStep } = ports;
@@ -108,6 +109,8 @@ export async function emptyPayingAccount(
 }
 
 async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
+  if (run.isPurseDerivable !== true) await requireBackup(run.createdAt);
+
   const { token } = run.wishes;
   const gasPrice = await readGasPrice(wallet.public);
   const funds = await getFunds(wallet, { token, account: run.owner });

@@ -15,6 +15,7 @@ import { useDriver, useDriverState } from "../../../lib/drivers.tsx";
 import { count } from "../../../lib/format.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { JobLink } from "../../../parts/job-table.tsx";
+import { PaymentError } from "../../../parts/payment-error.tsx";
 import { useNews } from "../../../parts/use-news.tsx";
 import { routes } from "../../../routes.ts";
 import { Connect } from "../../../shell/connect.tsx";
@@ -199,7 +200,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {[...problems].map(([message, problem]) => (
           <ErrorNote key={message} error={problem} />
         ))}
-        {error === undefined ? undefined : <ErrorNote error={error} />}
+        {error === undefined ? undefined : <PaymentError error={error} />}
         {step !== undefined || opened === jobs || isOutdated(running) ? undefined : (
           <p className="soft">
             The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.

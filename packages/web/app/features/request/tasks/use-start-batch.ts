@@ -1,4 +1,3 @@
-import type { Hex } from "viem";
 import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
@@ -25,13 +24,17 @@ export function useStartBatch({ stored: { draft, files } }: Order): StartBatch {
     const { loadParts } = await import("../load-parts.ts");
     const work = { ...(await loadParts(parts)), rows, tasks };
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
-    const createPayer = async (): Promise<Hex | undefined> => {
-      if (!needsPayingAccount(quote.jobs)) return undefined;
+    const createPayer = async (): Promise<Pick<TaskRun, "purse" | "isPurseDerivable">> => {
+      if (!needsPayingAccount(quote.jobs)) return {};
+      const [{ savePayingKey }, { requireBackup }] = await Promise.all([
+        import("../../../data/paying-keys.ts"),
+        import("../../../data/paying-seeds.ts"),
+      ]);
+
       const taken = (await readRuns(networkKey)).map(({ purse }) => purse);
-      const key = await createPayingKey(jobs, taken);
-      const { savePayingKey } = await import("../../../data/paying-keys.ts");
+      const { key, isDerivable } = await createPayingKey(jobs, taken, requireBackup);
       await savePayingKey(owner.address, key);
-      return key;
+      return { purse: key, isPurseDerivable: isDerivable };
     };
     const run = {
       id,
@@ -51,7 +54,7 @@ export function useStartBatch({ stored: { draft, files } }: Order): StartBatch {
     };
     // The lock keeps two tabs from taking the same account.
     await exclusively(`purses/${networkKey}`, async () =>
-      addRun(networkKey, { ...run, purse: await createPayer() }, { ...work, form: draft }),
+      addRun(networkKey, { ...run, ...(await createPayer()) }, { ...work, form: draft }),
     );
     await deleteDraft();
 
