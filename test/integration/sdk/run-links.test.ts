@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { type Connection, checkLink, connect, type LinkPlan, type LinkRequest, type RunEvent } from "@quorate/sdk";
+import { waitForSettlement } from "@quorate/sdk/internal/jobs";
 import { announceLink, runLink } from "@quorate/sdk/links";
 import { startLimitedNode, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
@@ -114,6 +115,7 @@ describe("a link through the SDK", () => {
     const first = await connect({ ...options, home: await temporaryFolder(t) });
     const request = withTable((await first.announceLink({ ...COUNT, name: "Guild" })).url, BALLOTS);
     const jobId = await payAndStop(first, request);
+    await waitForSettlement(first.client, jobId);
 
     const stopped = (await open(t)).runLink(request, { confirmPlan: () => true });
     await assert.rejects(stopped, { code: "LINK_KEYS_MISSING", details: { jobId } });

@@ -81,9 +81,10 @@ export async function findTaggedJobs(client: MarketClient, search: Search): Prom
     if (!isTagged || jobs.has(jobId) || jobIdOf(request, client) !== jobId) continue;
 
     // An endpoint that doesn't know the job yet shows it as never opened.
-    const { phase, outcome, openedAt } = await getJob(client, { jobId });
+    const { phase, outcome } = await getJob(client, { jobId });
     const hasFailed = phase === "inconclusive" || (phase === "accepted" && outcome !== Outcome.Ok);
-    const isOld = phase !== "none" && openedAt < keptSince;
+    // The contract forgets when a settled job was opened.
+    const isOld = request.expiry < keptSince;
     if (!hasFailed) jobs.set(jobId, { jobId, tag: request.nonce >> 128n, isOld });
   }
   return { jobs: [...jobs.values()], isComplete, block: head.number };
