@@ -243,6 +243,28 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
   });
 });
 
+test("a link's paid job is continued from another state folder with the same key", async (t) => {
+  const { market, folder, user } = await startCliMarket(t);
+  const elsewhere = { ...user, home: join(folder, "elsewhere") };
+  await joinMarket(market, elsewhere.home);
+
+  const ballots = join(folder, "ballots.csv");
+  writeFileSync(ballots, "1,2\nBo,Ada\nAda,Bo\nAda,\n");
+  const announce = ["job", "announce", "stv", "Board", "--set", "winners=1", "candidates=Ada;Bo"];
+  const run = ["job", "run", ((await ok(announce, user)) as Announced).link, "--data", ballots, ...TERMS];
+
+  const first = startCommand(run, user);
+  await first.says(/started\./);
+  first.child.kill("SIGKILL");
+  await first.ended();
+
+  const { jobs } = (await ok(["job", "list"], user)) as { jobs: { jobId: string }[] };
+  assert.deepEqual(
+    [(await ok(run, elsewhere)).jobId],
+    jobs.map(({ jobId }) => jobId),
+  );
+});
+
 test("commands that take a link say what a reward link is for", async (t) => {
   const { market, folder, user } = await startCliMarket(t);
   const [distributor, key] = [testAddress(1), generateLinkKey()];

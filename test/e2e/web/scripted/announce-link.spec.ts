@@ -4,8 +4,10 @@ import { join } from "node:path";
 import type { Page } from "@playwright/test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { startRelay } from "@quorate/relay";
+import { connect } from "@quorate/sdk";
 import { DRAW_REGISTRY } from "@quorate/sdk/internal/draws";
 import { encodeFunctionData, pad } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
 import { backdateDraw, ROUND } from "../../presets/beacon.ts";
 import { assertAccessible } from "../support/looks.ts";
 import { expectVerdict, look, openPhone, type Phone, SCREEN } from "../support/phone.ts";
@@ -177,6 +179,43 @@ test("a draw that would be amber says so before its lock, and how to avoid that"
   await press("Go on without this link");
   await press("Create the link");
   await expect(page.getByText("You've made another link with this name.")).toBeVisible();
+});
+
+test("a link's job that the SDK paid for is published by the browser, without a second payment", async ({
+  visit,
+  market,
+}, info) => {
+  const organizer = await openPhone(visit, { wallet: "funded" });
+  const { page, press } = organizer;
+  const ballots = "1,2\nPark,Harbor\nPark,\nTower,Park\n";
+
+  const wallet = privateKeyToAccount(organizer.privateKey as `0x${string}`);
+  const { chainId, market: address, rpc, relays, tokens, foundingProviders } = market.network;
+  const network = { version: 1, chainId, market: address, rpc, relays, foundingProviders, token: tokens[0]?.address };
+  const quorate = await connect({ network, wallet, home: info.outputPath("sdk"), onWarning() {} });
+  const settings = { winners: 1, candidates: CANDIDATES.join("; ") };
+  const { url } = await quorate.announceLink({ program: "stv", name: "Bridge vote", settings });
+
+  const stop = new AbortController();
+  const paying = quorate.runLink(
+    { link: url, files: { "table.csv": ballots }, maxTotal: "20" },
+    { signal: stop.signal, onEvent: (event) => void (event.type === "opened" && stop.abort(event.jobId)) },
+  );
+  const jobId: string = await paying.catch((error) =>
+    stop.signal.aborted ? stop.signal.reason : Promise.reject(error),
+  );
+
+  await organizer.open(`#/request?link=${url.slice(-64)}`);
+  await organizer.connect();
+  await organizer.drop(ballots);
+  await expect(page.getByText("this browser doesn't have its keys")).toBeVisible();
+  await press("Open it with my wallet");
+  await expect(organizer.button("You've already paid for this job")).toBeVisible();
+  await look(page, "link-paid-elsewhere");
+
+  await press("Open the job");
+  await expect(page.getByText(PUBLISHED)).toBeVisible();
+  expect(page.url()).toContain(jobId);
 });
 
 test("a count of 500 ballots is one link, also with a tie, a stranger, a recount and a server gone", async ({
