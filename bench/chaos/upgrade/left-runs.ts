@@ -18,7 +18,9 @@ import { runRequester, type Version } from "./versions.ts";
 
 type Versions = { readonly earlier: Version; readonly today: Version };
 
-const TABLES = { "a.csv": "group,amount\nAda,41\n", "b.csv": "group,amount\nBen,43\n" };
+/** A batch runs `totals` on it with each decimal mark, and both give 42. */
+const TABLE = { "hours.csv": "group,amount\nAda,19\nAda,23\n" };
+const MARKS = ["point", "comma"];
 
 /** The two runs, and the batch's two jobs. */
 const JOBS = 4;
@@ -38,14 +40,14 @@ async function throughSdk(market: LocalMarket, { earlier, today }: Versions, dat
   const account = await fund(market, privateKeyToAddress(privateKey));
 
   const toJob = (id: string) => ({ id, program: "main.js", files: { "main.js": `print("${id}")` }, maxPrice: "150" });
-  const tasks = Object.entries(TABLES).map(([name, text]) => ({ files: { [name]: text } }));
+  const tasks = MARKS.map((mark) => ({ args: [`decimal=${mark}`] }));
   const settings: Omit<RequesterSettings, "crashes"> = {
     network: join(market.folder, "network.json"),
     home: join(market.folder, account),
     database,
     privateKey,
     jobs: [toJob("paid"), toJob("unpaid")],
-    batch: { program: "totals", tasks, perJob: 1, maxPrice: "150" },
+    batch: { program: "totals", files: TABLE, tasks, perJob: 1, maxPrice: "150" },
   };
 
   const left = await runRequester(earlier, { ...settings, crashes: true });
@@ -53,7 +55,7 @@ async function throughSdk(market: LocalMarket, { earlier, today }: Versions, dat
 
   const { jobs, batch } = await runRequester(today, { ...settings, crashes: false });
   assert.partialDeepStrictEqual(jobs, [{ jobId: left.jobs[0]?.jobId, text: "paid\n" }, { text: "unpaid\n" }]);
-  assert.match(String(batch?.texts), /41.*43/s);
+  assert.match(String(batch?.texts), /42.*42/s);
 
   // A shared store keeps its layout, so there's nothing to refuse.
   if (database === undefined)
@@ -65,7 +67,13 @@ async function throughCommands(market: LocalMarket, { earlier }: Versions): Prom
   const { deployment, rpc, relays, providers } = market;
   const cwd = join(market.folder, "commands");
   mkdirSync(cwd);
-  const files = { ...TABLES, "paid.js": 'print("paid")', "unpaid.js": 'print("unpaid")', "late.js": 'print("late")' };
+  const files = {
+    ...TABLE,
+    "marks.csv": ["decimal", ...MARKS].join("\n"),
+    "paid.js": 'print("paid")',
+    "unpaid.js": 'print("unpaid")',
+    "late.js": 'print("late")',
+  };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
 
   const now = { home: join(market.folder, "commands-home"), cwd, env: { QUORATE_PASSPHRASE: "correct horse" } };
@@ -80,7 +88,7 @@ async function throughCommands(market: LocalMarket, { earlier }: Versions): Prom
 
   const toCommand = (words: string): string[] => `job ${words} --price 150 --spares 0 --wait 2m --yes`.split(" ");
   const [paid, unpaid] = [toCommand("run paid.js"), toCommand("run unpaid.js")];
-  const batch = toCommand("map totals --each-file a.csv b.csv --per-job 1 --out results");
+  const batch = toCommand("map totals --data hours.csv --each marks.csv --header 1 --per-job 1 --out results");
 
   await ok("job request unpaid.js --price 150 --spares 0".split(" "), then);
   for (const command of [paid, batch]) {
@@ -92,7 +100,7 @@ async function throughCommands(market: LocalMarket, { earlier }: Versions): Prom
   assert.equal(String((await quorate(paid, now)).stdout), "paid\n");
   assert.equal(String((await quorate(unpaid, now)).stdout), "unpaid\n");
   await ok(batch, now);
-  assert.match(readFileSync(join(cwd, "results/results.csv"), "utf8"), /a\.csv.*b\.csv/s);
+  assert.match(readFileSync(join(cwd, "results/results.csv"), "utf8"), /point.*comma/s);
 
   const refused = await quorate([...toCommand("run late.js"), "--json"], then);
   assert.partialDeepStrictEqual(oneLine(refused), { error: { code: "FILE_UNUSABLE" } });
