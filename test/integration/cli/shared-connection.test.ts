@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { after, before, describe, type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core/internal";
 import { approveToken } from "@quorate/sdk/actions";
-import { type RunEvent, resumeRun } from "@quorate/sdk/internal/jobs";
+import type { RunEvent } from "@quorate/sdk/internal/jobs";
 import { type Connection, type ConnectOptions, connect } from "@quorate/sdk/node";
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
@@ -101,7 +101,8 @@ describe("one account in one state folder", () => {
     const { jobId } = JSON.parse(await quorate("--json", "job", "request", program, "--price", "1"));
     await quorate("job", "open", jobId, "--yes");
     const backend = await open();
-    assert.equal((await resumeRun(backend.client, jobId, withoutPaying)).text, "42\n");
+    const [{ id } = assert.fail("It isn't listed.")] = await backend.listRuns();
+    assert.partialDeepStrictEqual(await backend.resumeRun(id, withoutPaying), { jobId, text: "42\n" });
 
     const stop = new AbortController();
     const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());

@@ -28,7 +28,7 @@ import { readNotes } from "./run-notes.ts";
 export type RunCalls = {
   /** Says where a run stands, without continuing it. Undefined if there's none with this `id`. */
   getRun(id: string, options?: Pick<RunOptions, "signal">): Promise<RunStatus | undefined>;
-  /** Lists the stored runs of single jobs, oldest first, except those that are erased. It pays nothing. */
+  /** Lists the stored runs of single jobs, oldest first, except those that are erased or under another secret. It pays nothing. */
   listRuns(options?: Pick<RunOptions, "signal">): Promise<readonly ListedRun[]>;
   /**
    * Pays for the runs that `startJob` began, in any process, and takes them to their end. It also finishes a `runJob`

@@ -5,7 +5,7 @@ import { withPlainJson } from "../common/with-plain-json.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
 import { type Claim, requireLock } from "./engine/claim.ts";
-import { getBatchKey, getRunKey } from "./engine/identity.ts";
+import { getBatchKey, getRunKey, toSavedId } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, parseState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCost, getCurrent, getFirstJob, type RunState } from "./engine/state.ts";
@@ -41,8 +41,8 @@ export type RunStatus = {
 /** A stored run. */
 export type ListedRun = Pick<RunStatus, "status" | "pruned"> &
   Required<Pick<RunStatus, "jobId" | "cost" | "run">> & {
-    /** Undefined if its call had none, or was made by a series or an earlier release. */
-    readonly id: string | undefined;
+    /** It starts with `saved:` if its call had none, or was made by a command, a series or an earlier release. */
+    readonly id: string;
   };
 
 /** See `RunCalls.getRun`. */
@@ -72,12 +72,18 @@ export async function listRunStatuses(client: JobClient, signal?: AbortSignal): 
   for (const key of await runStore.keys(RUN_PREFIX)) {
     signal?.throwIfAborted();
     const state = parseState((await runStore.get(key)) ?? "", key);
-    const record = state && (await keyStore.get(getFirstJob(state)));
+    const record = state && (await keyStore.get(getFirstJob(state)).catch(skipLocked));
     if (state === undefined || record === undefined) continue;
 
-    runs.push(withPlainJson({ id: record.runId, ...describeRun(state, await readStatus(client, state, signal)) }));
+    const id = record.runId ?? toSavedId(key);
+    runs.push(withPlainJson({ id, ...describeRun(state, await readStatus(client, state, signal)) }));
   }
   return runs.sort((a, b) => a.run.createdAt - b.run.createdAt);
+}
+
+/** The command line or another connection may use the same store with another secret. */
+function skipLocked(error: unknown): undefined {
+  if (!isQuorateError(error, "KEY_STORE_LOCKED")) throw error;
 }
 
 function describeRun(state: RunState, status: RunStatus["status"]): Omit<ListedRun, "id"> {
