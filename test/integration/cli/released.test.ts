@@ -98,6 +98,8 @@ const REWORDED: readonly (readonly [files: string, before: string | RegExp, now:
   ["work/gifts.mapping.json", '"skip":["Failed","Refunded"]}', '"skip":["Failed","Refunded"],"public":true}'],
   ["expected/*.json", "there are plain letters only", "every letter is valid UTF-8"],
   ["expected/stv-certificate.json", /(?<="text": ?")seats=1/g, "winners=1"],
+  // An RPC URL may hold an API key, so only its host is printed.
+  ["expected/*.json", /(?<="rpc": ?\[[^\]]*")http:\/\/([^/"]+)[^"]*/g, "$1"],
 ];
 
 /** Runs the commands of a sample, and compares their output with the release's. */
