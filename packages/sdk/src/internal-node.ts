@@ -2,6 +2,7 @@
 
 export type { Token } from "./client/amounts.ts";
 export { bindConnection } from "./client/connect.ts";
+export { getDefaultLabel } from "./client/drafts.ts";
 export type { FrontEnd, LoadedWork, WithFrontEnd } from "./client/front-end.ts";
 export type { BatchRequest, JobRequest } from "./client/job-request.ts";
 export { getLinkedRules, withJobFileNames } from "./client/link-request.ts";

@@ -106,8 +106,8 @@ describe("one account in one state folder", () => {
 
     const stop = new AbortController();
     const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
-    await assert.rejects(backend.runJob({ program, maxPrice: "1", label: "sum" }, { signal: stop.signal, onEvent }));
-    assert.equal(await quorate("job", "run", program, "--price", "1", "--label", "sum", "--yes"), "42\n");
+    await assert.rejects(backend.runJob({ program, maxPrice: "1" }, { signal: stop.signal, onEvent }));
+    assert.equal(await quorate("job", "run", program, "--price", "1", "--yes"), "42\n");
 
     const { jobs } = JSON.parse(await quorate("--json", "job", "list"));
     assert.deepEqual(

@@ -1,8 +1,10 @@
 // Turns a connection's requests into what the preparation takes.
+import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
 import { requireOriginBlocks } from "../chain/origins/recipe.ts";
 import { toPackage } from "../common/encode-files.ts";
 import { pickOptions } from "../common/pick-options.ts";
+import { MAX_LABEL } from "../common/schemas.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { findLockedList, findLockedVersion } from "../jobs/draws/find-locked.ts";
 import type { BegunCall } from "../jobs/engine/state.ts";
@@ -75,7 +77,19 @@ export function toJobCall(context: ConnectionContext, request: Job, purpose: Pur
   if (draws) requireOriginBlocks(request.origins ?? [], "A draw");
   const draw = draws ? { ...request.draw, ...getDrawSettings(context.market.network), label } : undefined;
 
-  return { ...pickOptions(request, RUN_PARAMETERS), ...terms, label: label ?? frontEnd?.defaultLabel, draw };
+  const otherLabels = label === undefined ? [undefined, getDefaultLabel(request.program)] : undefined;
+  return {
+    ...pickOptions(request, RUN_PARAMETERS),
+    ...terms,
+    label: label ?? frontEnd?.defaultLabel,
+    otherLabels,
+    draw,
+  };
+}
+
+/** What the command line calls a job without a label. */
+export function getDefaultLabel(program: string): string {
+  return basename(program).slice(0, MAX_LABEL);
 }
 
 /** @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`; what `loadProgram` throws. */

@@ -4,7 +4,7 @@ import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk
 import { certificateWording } from "@quorate/sdk/internal/certificate-wording";
 import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { FrontEnd, JobRequest, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
-import { checkProjectRun, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
+import { checkProjectRun, getDefaultLabel, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
@@ -22,7 +22,7 @@ import { toInputs } from "../result/inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { checkDrawOptions, toDrawRequest } from "./draw.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
-import { checkFlags, getLabel, parseCommitWindow, parseTerms, parseVia, type RequestOptions } from "./request.ts";
+import { checkFlags, parseCommitWindow, parseTerms, parseVia, type RequestOptions } from "./request.ts";
 import { showSuggestedPrice, showTakers } from "./terms.ts";
 import { typedSeedWarnings } from "./typed-seed.ts";
 
@@ -86,7 +86,7 @@ export function toJobRequest(
   const frontEnd: FrontEnd = {
     inputsHash: getIdentities(work.pkg)?.inputsHash,
     defaultTerms: options.defaultTerms,
-    defaultLabel: getLabel(program, options),
+    defaultLabel: getDefaultLabel(program),
     async load(wanted) {
       if (wanted === program) return work;
       output.step(`this list was locked for ${wanted}, so that version draws`);

@@ -1,4 +1,3 @@
-import { basename } from "node:path";
 import { FatalError, type Package } from "@quorate/core";
 import { getFunds } from "@quorate/sdk/actions";
 import { MAX_LABEL } from "@quorate/sdk/internal";
@@ -40,11 +39,6 @@ export type RequestOptions = ProgramOptions &
     /** Whether to run the program locally first. Only `job run` does. */
     readonly preview?: boolean;
   };
-
-/** A job's label: `--label`, or else the program's name. */
-export function getLabel(program: string, { label }: Pick<RequestOptions, "label">): string {
-  return label ?? basename(program).slice(0, MAX_LABEL);
-}
 
 /** Where the request is published. */
 export function parseVia({ via }: Pick<RequestOptions, "via">): "relays" | "chain" | "both" | undefined {

@@ -31,7 +31,12 @@ export async function* findJobRuns(client: JobClient, call: JobCall & Identities
     await reopenClosedRuns(runStore);
     return yield* matchRuns(call, {
       findByCall: (callHash) => findOpenByCall(client, callHash),
-      findByPackage: (pkg) => findOpenByPackage(client, withPackage(pkg)),
+      async findByPackage(pkg) {
+        const runs: RunState[] = [];
+        for (const label of new Set([call.label, ...(call.otherLabels ?? [])]))
+          runs.push(...(await findOpenByPackage(client, { ...withPackage(pkg), label })));
+        return runs;
+      },
     });
   }
 

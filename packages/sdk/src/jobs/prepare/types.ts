@@ -30,6 +30,8 @@ export type JobDraft = Draft<RunParameters> & {
   readonly draw?: DrawDraft | undefined;
   /** Whether `listRuns` and `finishRuns` know the run by its `id`. A series finishes its own. */
   readonly isManaged?: boolean | undefined;
+  /** If its caller gave no label, those that the same call has through another front end. */
+  readonly otherLabels?: readonly (string | undefined)[] | undefined;
   /** Set for a link's job. */
   readonly tag?: JobTag | undefined;
   /** Told which paid run the call continues, or that there's none. */
