@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, rmSync, statSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
+import { existsSync, mkdirSync, rmSync, statSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { getChainTimeouts } from "@quorate/chain/internal";
 import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core/internal";
@@ -57,7 +57,9 @@ export async function withMigrationLock(context: LockContext, body: () => Promis
 export async function lockOutEarlierReleases(context: LockContext): Promise<void> {
   const path = join(context.home, `${EARLIER_LOCK}.os.lock`);
   const isLockedOut = (): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  if (isLockedOut()) return;
+  // A backup copies no empty directory.
+  const note = join(path, "README");
+  if (existsSync(note)) return;
 
   await withMigrationLock(context, async () => {
     while (!isLockedOut()) {
@@ -70,6 +72,7 @@ export async function lockOutEarlierReleases(context: LockContext): Promise<void
         if (error.code !== "EEXIST") throw error;
       });
     }
+    await writeFile(note, "This state folder needs Quorate 0.7.0 or later. Keep this directory.\n");
   });
 }
 

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { lockFile } from "@quorate/core/internal/node";
 import { listAccountFolders, openFolderStore, toJobStores } from "@quorate/sdk/internal/node";
 import { decodeJobRecord, encodeJobRecord } from "@quorate/sdk/internal/steps";
+import { backupState, restoreState } from "@quorate/service/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { getAddress } from "viem";
 import { keyFile } from "../../account/key-files.ts";
@@ -123,6 +124,28 @@ test("takes what 0.6.0 wrote since, without replacing a run that has gone on", a
     ["finished", record],
   );
   assert.deepEqual(globSync(`{jobs,workflows}/*${OWN.slice(-32)}*`, { cwd: home }), []);
+});
+
+test("keeps the files of a run that 0.6.0 is still working on, until it has let go", async (t) => {
+  const { home, context, store, migrate } = await setUp(t);
+  const lock = lockFile(join(home, "workflows", `${runKey(OWN)}.json`));
+  await migrate();
+  assert.deepEqual([await openUnmigratedJobs(context).get(OWN), await store.jobs.ids()], [record, [OWN]]);
+
+  lock.close();
+  await migrate();
+  assert.equal(await openUnmigratedJobs(context).get(OWN), undefined);
+});
+
+test("0.6.0 is also locked out of a restored backup", async (t) => {
+  const { home, migrate } = await setUp(t);
+  await migrate();
+  const copies = mkdtempSync(`${home}-`);
+  t.after(() => rmSync(copies, { recursive: true }));
+
+  await backupState(home, join(copies, "backup"));
+  await restoreState(join(copies, "backup"), join(copies, "home"));
+  assert.throws(() => lockFile(join(copies, "home", "sending")), { code: "STATE_NOT_WRITABLE" });
 });
 
 test("ends the same after being killed at any write, and locks 0.6.0 out before it moves anything", async (t) => {

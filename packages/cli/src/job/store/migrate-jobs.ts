@@ -19,6 +19,7 @@ import {
   upgradeFolder,
 } from "@quorate/sdk/internal/node";
 import type { JobRecord } from "@quorate/sdk/internal/steps";
+import type { RunStore } from "@quorate/sdk/jobs";
 import { isAddressEqual } from "viem";
 import type { Context } from "../../framework/context.ts";
 import { lockOutEarlierReleases, withMigrationLock } from "../../state/locks.ts";
@@ -33,6 +34,7 @@ type OldRecord = RunRecord & { remove(): Promise<void> };
 const MIGRATED_KEY = "migrated";
 
 const OLD_FILES = ["jobs/0x*.json", "workflows/*.json", "links/0x*/*.json"];
+const RUN_KEY = /^(job|batch)-/;
 const LINK_NOTE = /^[0-9a-f]{64}$/;
 
 /** The jobs in `jobs/`. */
@@ -66,7 +68,11 @@ export async function migrateJobs(
 
     const old = openUnmigratedJobs(context);
     const jobs = unlocks ? await sortJobs(old, folder) : { own: new Map(), others: new Set(await old.ids()) };
-    await moveRecords(home, jobs, store);
+    const moved = await copyRecords(home, jobs, store);
+
+    // A command of 0.6.0 that waits for a result still needs its files.
+    if (await isAnyLocked(home, moved)) return;
+    for (const { remove } of moved) await remove();
     for (const jobId of jobs.own.keys()) await old.delete(jobId);
 
     const left = hashOldFiles(home);
@@ -74,19 +80,39 @@ export async function migrateJobs(
   });
 }
 
-async function moveRecords(home: string, { own, others }: SortedJobs, store: AccountStore): Promise<void> {
+/** @returns The old records that no other account or market needs. */
+async function copyRecords(home: string, { own, others }: SortedJobs, store: AccountStore): Promise<OldRecord[]> {
   const { keyStore } = toJobStores(store);
   for (const [jobId, record] of own) if ((await store.jobs.peek(jobId)) === undefined) await keyStore.put(record);
 
-  for (const { key, text, jobIds, remove } of await readOldRecords(home)) {
+  const moved: OldRecord[] = [];
+  for (const record of await readOldRecords(home)) {
+    const { key, text, jobIds } = record;
     const isOwn = jobIds.some((jobId) => own.has(jobId));
     if (!isOwn && jobIds.some((jobId) => others.has(jobId))) continue;
 
     // What may be anyone's is copied, and stays. So a run whose job can't be unlocked still counts as paid.
     const isCopied = await putIfAbsent(store.runs, key, text);
     // Only a batch's key can also be that of other work, which a connection began.
-    if (isOwn && (isCopied || !key.startsWith("batch-"))) await remove();
+    if (isOwn && (isCopied || !key.startsWith("batch-"))) moved.push(record);
   }
+  return moved;
+}
+
+async function isAnyLocked(home: string, records: readonly OldRecord[]): Promise<boolean> {
+  const workflows = openWorkflows(home);
+  for (const { key, text } of records) {
+    if (!RUN_KEY.test(key) || text.includes('"finishedAt"')) continue;
+
+    const unlock = await workflows.lock(key);
+    if (unlock === undefined) return true;
+    await unlock();
+  }
+  return false;
+}
+
+function openWorkflows(home: string): RunStore {
+  return fileRunStore({ directory: join(home, "workflows") });
 }
 
 /** Undefined if there are none. */
@@ -128,8 +154,8 @@ function skipUnreadable(error: unknown): undefined {
 
 /** Index entries come before the runs that they're told apart by. */
 async function readOldRecords(home: string): Promise<readonly OldRecord[]> {
-  const workflows = fileRunStore({ directory: join(home, "workflows") });
-  const isRun = ({ key }: RunRecord): number => Number(/^(job|batch)-/.test(key));
+  const workflows = openWorkflows(home);
+  const isRun = ({ key }: RunRecord): number => Number(RUN_KEY.test(key));
   const records = (await readRunRecords(workflows))
     .toSorted((a, b) => isRun(a) - isRun(b))
     .map((record) => ({ ...record, remove: () => workflows.delete(record.key) }));
