@@ -33,10 +33,12 @@ export function createAccountStore(
   };
 }
 
+/** What a job client takes of a store. */
 export function toJobStores({ jobs, runs }: AccountStore): Pick<JobClient, "keyStore" | "runStore"> {
   return { keyStore: toKeyStore(jobs), runStore: runs };
 }
 
+/** What a query client takes of a store. */
 export function toQueryStores(store: AccountStore): QueryStores {
   const locks = toSendingStore(store.runs);
   return {

@@ -1,7 +1,7 @@
 // An account's store in a folder, which the command line and `connect` share. Each may have another secret, so a record
 // says which one it's under, and keeps it.
 import { join } from "node:path";
-import { FatalError } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import { fileRunStore } from "../../store/file-run-store.ts";
 import { privateFiles } from "../../store/sealed-files.ts";
 import { type Peeked, type SealedRecords, type SealOptions, sealRecords } from "../../store/sealed-records.ts";
@@ -22,6 +22,7 @@ export type FolderAccess = {
   readonly isCommandLine?: boolean;
 };
 
+/** Opens an account's folder. It reads and writes nothing yet. */
 export function openFolderStore(folder: AccountFolder, access: FolderAccess): AccountStore {
   const runs = fileRunStore({ directory: folder.runs });
   return createAccountStore(access.isCommandLine ? runs : untilMoved(folder, runs), (name, what) =>
@@ -29,6 +30,7 @@ export function openFolderStore(folder: AccountFolder, access: FolderAccess): Ac
   );
 }
 
+/** What a stored record is encrypted with. */
 export function getProtection(record: Peeked): Protection {
   if ("text" in record) return "none";
   if (record.kdf === "scrypt") return "passphrase";
@@ -66,7 +68,11 @@ function openRecords(
     async get(id) {
       const found = access.isCommandLine ? await keyed.peek(id) : undefined;
       if (found !== undefined && !isFromCommandLine(found)) requireNotMoved(folder);
-      return await keyed.get(id);
+      return await keyed.get(id).catch(async (error: unknown) => {
+        const isPassphraseWrong = isQuorateError(error, "KEY_STORE_PASSPHRASE_WRONG") && found !== undefined;
+        if (isPassphraseWrong && getProtection(found) === "passphrase") await rejectLocked(folder, "passphrase");
+        throw error;
+      });
     },
 
     async put(id, text, open) {
@@ -82,7 +88,7 @@ function openRecords(
 }
 
 const ADVICE = {
-  passphrase: "a passphrase. Pass it to connect",
+  passphrase: "the passphrase that connect was given. Pass that one",
   signature: "the wallet's signature, but this wallet's vary or may be seen by others. Use the wallet that stored it",
   storageKey: "the command line's key for this account. Continue its job with quorate job resume",
 };

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Hex, RetryableError, waitForLock } from "@quorate/core/internal";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { locateJournal, mergeJournals } from "../../chain/sending/nonce-lock.ts";
+import { ID_PREFIX } from "../../jobs/storage/run-index.ts";
 import { fileRunStore } from "../../store/file-run-store.ts";
 import type { RunStore } from "../../store/run-store.ts";
 import { putIfAbsent } from "../../store/section.ts";
@@ -54,8 +55,12 @@ export async function moveFolder(move: Move): Promise<void> {
   if (!existsSync(folder.path) || isMoveComplete(folder, storeId)) return;
   await upgradeFolder(folder);
 
-  // A folder that's empty or in use isn't marked.
-  if ((await listEntries(move)).length === 0) return;
+  // A folder isn't marked while it's in use, or if no connection has a job or a query there.
+  const [runs, sealed] = [await listRuns(move), await listSealed(move)];
+  if (sealed.length === 0 && !runs.some(({ name }) => name.startsWith(`runs/${ID_PREFIX}`))) {
+    for (const { copy } of await listNotes(move)) await copy();
+    return;
+  }
 
   await toSendingStore(to.runs).alone("move", async () => {
     if (isMoveComplete(folder, storeId)) return;
@@ -95,8 +100,12 @@ async function listRuns(move: Move): Promise<readonly Entry[]> {
   const staying = await listCommandLineJobs(move);
   const entries: Entry[] = [];
 
-  for (const { key, jobIds } of await readRunRecords(files)) {
+  for (const { key, runKey, jobIds } of await readRunRecords(files)) {
     if (key === ENCRYPTED_KEY || jobIds.some((jobId) => staying.has(jobId))) continue;
+
+    // A run that has gone on in the store has its own index.
+    const later = runKey && (await to.runs.get(runKey));
+    if (runKey && later !== undefined && later !== (await files.get(runKey))) continue;
 
     const unlock = await files.lock(key);
     if (unlock === undefined) {

@@ -3,9 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
+import type { Store } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createWalletClient, custom } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
+import { fileRunStore } from "../../store/file-run-store.ts";
 import { locateAccountFolder } from "./account-folders.ts";
 import { type FolderAccess, openFolderStore } from "./folder-store.ts";
 import { markMoved } from "./moved-marker.ts";
@@ -39,8 +41,9 @@ async function setUp(t: TestContext) {
     folder,
     warn,
     signTypedData,
-    open: async (wallet: keyof typeof accounts, passphrase?: string) =>
-      (await openStore(toClient(wallet), { home, passphrase, fromBlock: 0, warn })).store,
+    home,
+    open: async (wallet: keyof typeof accounts, passphrase?: string, store?: Store) =>
+      (await openStore(toClient(wallet), { home, passphrase, store, fromBlock: 0, warn })).store,
     openAsCommand: (protection: FolderAccess["protection"]) => {
       const getKey = async () => new Uint8Array(32);
       return openFolderStore(folder, { protection, signature: getKey, storageKey: getKey, isCommandLine: true });
@@ -123,4 +126,30 @@ test("once a folder has moved into a store, the command line only goes on with i
   await assertCode(command.queries.get(ID), "FOLDER_MOVED");
   await assertCode(connection.runs.lock("run"), "FOLDER_MOVED");
   await assertCode(open("private"), "FOLDER_MOVED");
+});
+
+test("a shared store takes a connection's records from a folder, and leaves one that only has commands' alone", async (t) => {
+  const { home, open, openAsCommand, warn } = await setUp(t);
+  const values = new Map<string, string>();
+  const store: Store = {
+    get: async (key) => values.get(key),
+    put: async (key, value) => void values.set(key, value),
+    keys: async (prefix) => [...values.keys()].filter((key) => key.startsWith(prefix)),
+    lock: async () => async () => {},
+    delete: assert.fail,
+  };
+
+  const command = openAsCommand("storageKey");
+  await command.jobs.put(ID, SECRET);
+  await command.runs.put("job-a", JSON.stringify({ jobId: ID }));
+  await fileRunStore({ directory: join(home, "sending") }).put(`1-${local.address.toLowerCase()}`, "[]");
+  await open("private", undefined, store);
+  await (await open("private")).jobs.put(OTHER_ID, SECRET);
+
+  const moved = await open("private", undefined, store);
+  assert.deepEqual([await moved.jobs.ids(), await moved.runs.keys("job-")], [[OTHER_ID], []]);
+  assert.match(
+    String(warn.mock.calls.map(({ arguments: [text] }) => text)),
+    /^Moved .* Keep that folder: the command line/,
+  );
 });

@@ -2,7 +2,13 @@ import type { Hex } from "viem";
 import type { RunStore } from "../../store/run-store.ts";
 
 /** A record of a run store. `jobIds` has every hash that could be the ID of a job that it's about. */
-export type RunRecord = { readonly key: string; readonly text: string; readonly jobIds: readonly Hex[] };
+export type RunRecord = {
+  readonly key: string;
+  readonly text: string;
+  readonly jobIds: readonly Hex[];
+  /** Set for an index entry. */
+  readonly runKey: string | undefined;
+};
 
 /** The run or batch that an index entry's key ends with. */
 const INDEXED_RUN = /-((?:job|batch)-(?:id-)?[0-9a-f]{32}(?:-[0-9a-f]+)?)$/;
@@ -16,7 +22,8 @@ export async function readRunRecords(store: Pick<RunStore, "keys" | "get">): Pro
   }
 
   return Array.from(texts, ([key, text]) => {
-    const run = texts.get(INDEXED_RUN.exec(key)?.[1] ?? "") ?? "";
-    return { key, text, jobIds: (`${key} ${text} ${run}`.match(/0x[0-9a-f]{64}/g) ?? []) as Hex[] };
+    const runKey = INDEXED_RUN.exec(key)?.[1];
+    const run = texts.get(runKey ?? "") ?? "";
+    return { key, text, runKey, jobIds: (`${key} ${text} ${run}`.match(/0x[0-9a-f]{64}/g) ?? []) as Hex[] };
   });
 }
