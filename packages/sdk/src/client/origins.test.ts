@@ -4,7 +4,8 @@ import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { createPublicClient, custom } from "viem";
 import type { EventsRecipe } from "../chain/origins/recipe.ts";
-import type { JobClient } from "../jobs/client.ts";
+import { createJobClient } from "../jobs/client.ts";
+import { memoryKeyStore } from "../jobs/steps/storage/key-store.ts";
 import { parseTrustPolicy } from "../market/trust/policy.ts";
 import { memoryRunStore } from "../store/run-store.ts";
 import { memoryRelays } from "../testing/memory-relays.ts";
@@ -30,18 +31,21 @@ function connect(ends: number[] = []): JobCalls {
   });
   const transport = custom({ request: async (call) => archive(call) }, { retryCount: 0 });
   const chain = { chainId: 31_337, market: testAddress(1), wallet: { account: { address: testAddress(3) } } };
-  const client = {
-    client: { ...chain, public: createPublicClient({ transport }) },
+  const trustPolicy = parseTrustPolicy({ version: 1, accept: "anyone" });
+  const client = createJobClient({
+    client: { ...chain, public: createPublicClient({ transport }) } as never,
     relays: memoryRelays(chain),
+    keyStore: memoryKeyStore(),
     runStore: memoryRunStore(),
-  };
+    trustPolicy,
+  });
   const context = {
     token: { address: testAddress(2), symbol: "tUSD", decimals: 6 },
-    market: { trustPolicy: parseTrustPolicy({ version: 1, accept: "anyone" }) },
+    market: { trustPolicy },
     jobs: {},
     warn: assert.fail,
   };
-  return createJobCalls(context as unknown as ConnectionContext, () => client as unknown as JobClient);
+  return createJobCalls(context as unknown as ConnectionContext, () => client);
 }
 
 test("a draw and a batch need a block, because they have to continue with the same data", async () => {
