@@ -1,6 +1,6 @@
 import { FatalError, isQuorateError, QuestionStatus, withJson } from "@quorate/core/internal";
 import { type Address, type Client, type Hex, isAddressEqual, isHex, keccak256 } from "viem";
-import { getChainId, getCode } from "viem/actions";
+import { getChainId } from "viem/actions";
 import * as z from "zod/mini";
 import { parseChallenge } from "./challenge.ts";
 import { describeStatement } from "./describe.ts";
@@ -360,7 +360,7 @@ async function checkChain(
     readContract(client, { ...contract, functionName: "isUsed", args: [provider, nullifier] }),
     readContract(client, { ...contract, functionName: "datasetOf", args: [dataset] }),
     readContract(client, { ...contract, functionName: "rootOf", args: [dataset, root] }),
-    getCode(client, { address: verifier }),
+    client.request({ method: "eth_getCode", params: [verifier, "latest"] }),
   ]);
 
   const [status, , cipher] = question;

@@ -98,7 +98,7 @@ export function refusalWords(code: string): RefusalWords {
 }
 
 /** The codes that this module can explain. */
-export const refusalCodes: readonly string[] = Object.keys(refusals);
+export const refusalCodes: readonly string[] = /* @__PURE__ */ Object.keys(refusals);
 
 /** What each public signal of a proof is, in plain words. */
 export const signalWords: Readonly<
