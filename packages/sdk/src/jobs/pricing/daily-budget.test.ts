@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "@quorate/core/internal";
+import { silentLogger, systemClock } from "@quorate/core/internal";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { memoryRunStore } from "../../store/run-store.ts";
@@ -37,7 +37,9 @@ function setUp() {
       runStore,
       keyStore: { get: async (jobId: Hex) => records.get(jobId) },
       client: { ...DOMAIN, public: endpoint },
-      sources: [],
+      domain: DOMAIN,
+      logger: silentLogger,
+      confirmations: 1,
       dailyJobBudget: 10n,
       clock: { ...systemClock, now: () => hour * 3_600_000 },
     }) as unknown as JobClient;

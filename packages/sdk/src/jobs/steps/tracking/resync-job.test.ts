@@ -102,6 +102,7 @@ async function look(state: object, logs: readonly RawLog[], saved: object = { se
     selfHelp: "off",
     clock: systemClock,
     logger: silentLogger,
+    steps: { panels: new Map() },
   };
 
   for await (const view of watchJob(context as unknown as RequesterContext, jobId)) return { view, searches };
