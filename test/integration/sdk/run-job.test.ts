@@ -20,6 +20,7 @@ import {
   runJob,
   runSeries,
   startRun,
+  waitForSettlement,
 } from "@quorate/sdk/internal/jobs";
 import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
 import { type Chain, PRICE, smallPackage, startChain } from "./fixture.ts";
@@ -239,6 +240,30 @@ describe("runJob", () => {
     const { text, verified } = await runJob(client, { ...parameters, localRun: false }, { verify: true });
     assert.deepEqual([text, verified], [RIGHT, true]);
   });
+
+  for (const [what, type, nth] of [
+    ["failed unseen", "opened", 1],
+    ["failed before an unpaid second panel", "requested", 2],
+  ] as const) {
+    it(`replaces an old run whose job ${what}, at the call's price`, async (t) => {
+      const behaviors: Behavior[] = ["report", "report", "report", RIGHT, RIGHT, RIGHT];
+      const { client, parameters, addresses } = await setUp(t, behaviors);
+      const options = { ...parameters.options, spares: 0 };
+      const first = { ...parameters, options, preferred: addresses.slice(0, 3) };
+      await assert.rejects(runJob(client, first, { ...abortAt(type, nth), minOffers: 6 }), { name: "AbortError" });
+
+      const [{ key, attempts } = assert.fail()] = await listRuns(client.runStore);
+      await waitForSettlement(client, attempts[0]?.jobId ?? "0x");
+      const saved = JSON.parse((await client.runStore.get(key)) ?? "");
+      await client.runStore.put(key, JSON.stringify({ ...saved, createdAt: 0 }));
+
+      behaviors.fill("offline", 0, 3);
+      const priceCeiling = 2n * options.priceCeiling;
+      const { jobId, run } = await runJob(client, { ...parameters, options: { ...options, priceCeiling } });
+      const { request } = (await client.keyStore.get(jobId)) ?? assert.fail();
+      assert.deepEqual([run.attempts.length, request.priceCeiling], [1, priceCeiling]);
+    });
+  }
 
   it("requests no second panel while this machine can't check it", async (t) => {
     let isBusy = false;

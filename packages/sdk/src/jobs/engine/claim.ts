@@ -1,5 +1,6 @@
-import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
+import { FatalError, Outcome, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
+import { getJob } from "../../chain/actions/get-job.ts";
 import type { Unlock } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
 import { isUnhashed } from "../find/call-hash.ts";
@@ -8,10 +9,11 @@ import type { Identities, Match } from "../find/match-runs.ts";
 import { adviseSavedId } from "../find/unhashed-runs.ts";
 import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { readPaymentStatus } from "../steps/payment/unpaid.ts";
-import { isResumable } from "../storage/open-runs.ts";
+import { isOldRun, isResumable } from "../storage/open-runs.ts";
 import { getRunKey } from "./identity.ts";
-import { loadState } from "./saved-state.ts";
-import { getFirstJob, type RunState } from "./state.ts";
+import { dropRequest, readPartStatus } from "./request.ts";
+import { loadState, saveState } from "./saved-state.ts";
+import { getCurrent, getFirstJob, type RunState } from "./state.ts";
 
 const LOCK_POLL_MS = 500;
 
@@ -144,9 +146,29 @@ async function claimMatch(
   let found: FoundRun | undefined;
   try {
     const isOpen = run?.fingerprint === match.run.fingerprint && isResumable(run, clock.now());
-    if (isOpen) found = { ...match, run, unlock, isPaid: await hasPaid(client, run, signal) };
+    if (!isOpen || (isOldRun(run, clock.now()) && (await endIfFailed(client, run, signal)))) return undefined;
+
+    found = { ...match, run, unlock, isPaid: await hasPaid(client, run, signal) };
     return found;
   } finally {
     if (found === undefined) await unlock();
   }
+}
+
+/** Finishes a run whose paid jobs have all failed, where its saved state alone doesn't show that. */
+async function endIfFailed(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<boolean> {
+  const status = await readPartStatus(client, run, 0, signal);
+
+  if (status?.isUnpaid && getCurrent(run, 0)?.panel === "second") {
+    await dropRequest(client, run, 0, status, signal);
+  } else {
+    if (status?.stage !== "settled") return false;
+
+    const { phase, outcome } = await getJob(client.client, { jobId: status.record.jobId });
+    const hasFailed = phase === "inconclusive" || (phase === "accepted" && outcome !== Outcome.Ok);
+    if (!hasFailed) return false;
+  }
+
+  await saveState(client.runStore, { ...run, finishedAt: client.clock.now() });
+  return true;
 }

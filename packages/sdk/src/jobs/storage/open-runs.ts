@@ -2,19 +2,28 @@ import { isQuorateError, systemClock } from "@quorate/core/internal";
 import type { RunStore } from "../../store/run-store.ts";
 import type { JobClientOptions } from "../client.ts";
 import { loadState, parseState } from "../engine/saved-state.ts";
-import type { RunState } from "../engine/state.ts";
+import { getCurrent, hasFailed, type RunState } from "../engine/state.ts";
 import { indexCallHashes, markFinished } from "./run-index.ts";
 
-/** A recipe without a block asks for the latest data, so after this long the same call has new data. */
-const LATEST_DATA_MS = 12 * 3_600_000;
+/** After this long, a recipe without a block has new data, and a run's price may no longer buy a second panel. */
+const OLD_RUN_MS = 12 * 3_600_000;
 
 /** Stores up to 0.6.0 have this marker for finished runs, and for any that was a week old. */
 const CLOSED_PREFIX = "closed-";
 
 /** Whether the same call without an idempotency key would continue a run at this time, in Unix milliseconds. */
-export function isResumable({ finishedAt, createdAt, snapshot }: RunState, now: number): boolean {
-  const hasOldData = Object.keys(snapshot?.blocks ?? {}).length > 0 && now - createdAt >= LATEST_DATA_MS;
-  return finishedAt === undefined && !hasOldData;
+export function isResumable(run: RunState, now: number): boolean {
+  if (run.finishedAt !== undefined) return false;
+  if (!isOldRun(run, now)) return true;
+
+  const attempt = getCurrent(run, 0);
+  const hasLatestData = Object.keys(run.snapshot?.blocks ?? {}).length > 0;
+  return !hasLatestData && !(attempt !== undefined && hasFailed(attempt, []));
+}
+
+/** Whether a call only continues a run for a job that is open or has a result. */
+export function isOldRun({ createdAt }: RunState, now: number): boolean {
+  return now - createdAt >= OLD_RUN_MS;
 }
 
 /**

@@ -37,6 +37,21 @@ test("the runs of a series are searched for only once", async (t) => {
   assert.equal(keys.mock.callCount(), 1);
 });
 
+test("a run whose job has failed is only resumed for 12 hours", async () => {
+  const runStore = await storeRuns(13, 13, 11);
+  for (const [number, outcome] of (["result", "reported", "reported"] as const).entries()) {
+    const run = (await loadState(runStore, `job-${number}`)) as RunState;
+    for (const attempt of run.parts.flat()) attempt.end = { outcome, cost: 1n, panel: [], dishonest: [], unable: [] };
+    await saveState(runStore, run);
+  }
+
+  const open = await readOpenRuns({ runStore }, await listUnfinishedKeys(runStore));
+  assert.deepEqual(
+    open.map(({ key }) => key),
+    ["job-0", "job-2"],
+  );
+});
+
 test("a run is resumed at any age until it's finished, unless its call asks for the latest block", async () => {
   const runStore = await storeRuns(400 * 24, 13, 11);
   const load = async (key: string) => (await loadState(runStore, key)) as RunState;
