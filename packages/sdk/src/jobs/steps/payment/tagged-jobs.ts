@@ -8,6 +8,7 @@ import type { MarketClient } from "../../../chain/clients/market-client.ts";
 import { findBlockByTime } from "../../../chain/reading/find-block-by-time.ts";
 import { getBlockHead } from "../../../chain/reading/head.ts";
 import { isPruned } from "../../../chain/reading/probe-history.ts";
+import { read } from "../../../chain/reading/read.ts";
 import { PACKAGE_LIFETIME_MS } from "../results/fetch-package.ts";
 
 /** A job that is open, or has a result. */
@@ -69,8 +70,8 @@ export async function findTaggedJobs(client: MarketClient, search: Search): Prom
 
   let isComplete = await collect(fromBlock, QUICK_REQUESTS);
   if (!isComplete) {
-    const first = await findFirstBlock(client, Math.max(keptSince, notBefore), head.number);
-    isComplete = first !== undefined && (await collect(Math.max(fromBlock, first)));
+    const first = await findFirstBlock(client, Math.max(keptSince, notBefore), fromBlock, head.number);
+    isComplete = first !== undefined && (await collect(first));
   }
   openings.push(...(await findLatestOpenings(client, search, head.number)));
 
@@ -90,14 +91,23 @@ export async function findTaggedJobs(client: MarketClient, search: Search): Prom
   return { jobs: [...jobs.values()], isComplete, block: head.number };
 }
 
-/** The first block at or after a time. Undefined if the endpoints have pruned it. */
-async function findFirstBlock(client: MarketClient, time: number, head: number): Promise<number | undefined> {
-  try {
-    return Number((await findBlockByTime(client.public, time, BigInt(head))) ?? head);
-  } catch (error) {
-    if (!isPruned(error)) throw error;
-    return undefined;
-  }
+/** The first block from `from` on that is at or after a time. Undefined if the endpoints have pruned it. */
+async function findFirstBlock(
+  client: MarketClient,
+  time: number,
+  from: number,
+  head: number,
+): Promise<number | undefined> {
+  // If that one is late enough, it doesn't matter whether earlier ones are pruned.
+  const start = await read(client.public.getBlock({ blockNumber: BigInt(from) })).catch(skipPruned);
+  if (start !== undefined && start.timestamp >= time) return from;
+
+  const finding = findBlockByTime(client.public, time, BigInt(head));
+  return await finding.then((first) => Math.max(from, Number(first ?? head)), skipPruned);
+}
+
+function skipPruned(error: unknown): undefined {
+  if (!isPruned(error)) throw error;
 }
 
 /** The endpoint that answers may lag, so each of the others gets a moment to add what it has seen since. */
