@@ -19,9 +19,17 @@ type Announced = { link: string; keptUntil: number; announcement: { program: str
 type Checked = { keptUntil: number; results: { verdict: string; jobId: string; sentence: string }[] };
 
 const TERMS = ["--price", "1", "--spares", "0", "--offers", "3", "--yes"];
+const ASKING = TERMS.filter((word) => word !== "--yes");
+const UNCONFIRMED = { code: "USAGE_CONFIRM", exit: 2 };
 const DIFFERS = { code: "LINK_RULES_DIFFER", exit: 4 };
 
 const toDays = (keptUntil: number): number => Math.round((keptUntil - Date.now() / 1_000) / 86_400);
+
+/** A user in a terminal, who agrees to one question. */
+function agreeing(user: CliOptions): CliOptions {
+  const NODE_OPTIONS = "--import=data:text/javascript,process.stdin.isTTY=true";
+  return { ...user, env: { ...user.env, NODE_OPTIONS }, stdin: "y\n" };
+}
 
 /** Runs `quorate relay start` until it's stopped, or the test ends. */
 async function startServer(t: TestContext, user: CliOptions, ...flags: string[]) {
@@ -147,31 +155,38 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.equal(await countJobs(), 1);
   });
 
-  await step(t, "a recount warns before payment, and appears beside the first count", async () => {
-    const more = write("more.csv", `${readFileSync(ballots)}Bo,Cy\n`);
-    const { code, stderr } = await quorate(["job", "run", link, "--data", more, ...TERMS], user);
-    assert.equal(code, 0, stderr);
-    assert.match(stderr, /can reveal how someone voted[\s\S]*requested job[\s\S]*The link now shows the result/);
+  await step(
+    t,
+    "a recount warns before payment, needs more than --yes, and appears beside the first count",
+    async () => {
+      const more = write("more.csv", `${readFileSync(ballots)}Bo,Cy\n`);
+      await fails(["job", "run", link, "--data", more, ...TERMS], UNCONFIRMED, user);
+      assert.equal(await countJobs(), 1);
 
-    assert.match(stderr, /the preview's result: .*Bo[\s\S]*requested job/);
-    assert.equal(stderr.match(/can reveal how someone voted/g)?.length, 1);
+      const { code, stderr } = await quorate(["job", "run", link, "--data", more, ...ASKING], agreeing(user));
+      assert.equal(code, 0, stderr);
+      assert.match(stderr, /can reveal how someone voted[\s\S]*requested job[\s\S]*The link now shows the result/);
 
-    const checked = await quorate(["check", link, "--table", more], reader);
-    assert.equal(checked.code, 0, checked.stderr);
-    assert.match(
-      checked.stdout.toString(),
-      /Result 1 of 2\n> [\s\S]*Result 2 of 2\n> .*Bo[\s\S]*data of result 2 of 2/,
-    );
-    const neither = ["check", link, "--table", write("neither.csv", "1,2\nCy,\n")];
-    await fails(neither, { code: "CERTIFICATE_REFUSED", exit: 4 }, reader);
-  });
+      assert.match(stderr, /the preview's result: .*Bo[\s\S]*requested job/);
+      assert.equal(stderr.match(/can reveal how someone voted/g)?.length, 1);
+
+      const checked = await quorate(["check", link, "--table", more], reader);
+      assert.equal(checked.code, 0, checked.stderr);
+      assert.match(
+        checked.stdout.toString(),
+        /Result 1 of 2\n> [\s\S]*Result 2 of 2\n> .*Bo[\s\S]*data of result 2 of 2/,
+      );
+      const neither = ["check", link, "--table", write("neither.csv", "1,2\nCy,\n")];
+      await fails(neither, { code: "CERTIFICATE_REFUSED", exit: 4 }, reader);
+    },
+  );
 
   await step(t, "a run that is continued still gets the link's warnings", async () => {
     const announce = ["job", "announce", "stv", "Council", "--set", "winners=1", "candidates=Ada;Bo;Cy"];
     const { link } = (await ok(announce, user)) as Announced;
-    const run = (data: string): string[] => ["job", "run", link, "--data", data, ...TERMS];
+    const run = (data: string): string[] => ["job", "run", link, "--data", data, ...ASKING];
     const interrupt = async (data: string, at: RegExp): Promise<string> => {
-      const running = startCommand(run(data), user);
+      const running = startCommand(run(data), agreeing(user));
       await running.says(at);
       running.child.kill("SIGINT");
       return (await running.ended()).stderr;
@@ -181,11 +196,13 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
 
     const other = write("other.csv", "1,2\nCy,Ada\nCy,Bo\nBo,\n");
     await interrupt(other, /requested job/);
-    const second = await quorate(run(other), user);
+    const second = await quorate(run(other), agreeing(user));
     assert.equal(second.code, 0, second.stderr);
     assert.match(second.stderr, /already paid for job[\s\S]*preview's result: .*Cy[\s\S]*started\./);
 
-    const first = await quorate(run(ballots), user);
+    assert.match((await fails([...run(ballots), "--yes"], UNCONFIRMED, user)).message, /wasn't published/);
+
+    const first = await quorate(run(ballots), agreeing(user));
     assert.equal(first.code, 0, first.stderr);
     assert.match(first.stderr, /continuing with job[\s\S]*can reveal how someone voted[\s\S]*publishing the result/);
   });

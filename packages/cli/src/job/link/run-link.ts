@@ -1,5 +1,5 @@
 // `job run LINK`: the prompts and output around the connection's `runLink`.
-import { type Hex, type Package, shellWord } from "@quorate/core/internal";
+import { FatalError, type Hex, type Package, shellWord } from "@quorate/core/internal";
 import {
   encodeLinkFile,
   type LinkPlan,
@@ -41,6 +41,8 @@ export async function runLink(context: Context, argument: string, source: LinkSo
         onEvent?.(event);
       },
       async confirmPlan(plan) {
+        if (plan.isRecount && flags.yes === true) throw recountUnconfirmed(plan);
+
         if (plan.next === "publish") await confirmRecount(context, command, flags);
         else showPlan(context, job.work.pkg, plan);
 
@@ -74,6 +76,16 @@ function showPlan({ output }: Context, pkg: Package, { showsData, preview }: Lin
   output.step(
     `Anyone with the link will see the result${showsData ? " and the data" : ", but not the data"}. ` +
       "Recording it there takes one more transaction. If this stops, run the same command again.",
+  );
+}
+
+/** A recount can reveal a ballot and can't be taken back, and a script can't know that its run is one. */
+function recountUnconfirmed({ next }: LinkPlan): FatalError {
+  const state = next === "publish" ? "Its job is paid for, but its result wasn't published" : "Nothing was paid for it";
+  return new FatalError(
+    "USAGE_CONFIRM",
+    `This is a recount, since the link has a result or a paid job with other data. ${state}. ` +
+      "To confirm it, run the same command in a terminal without --yes.",
   );
 }
 
