@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { markSignaturesPrivate } from "@quorate/core/internal";
-import { type ConnectOptions, connect } from "@quorate/sdk";
+import { type ConnectOptions, connect, type EndedRun } from "@quorate/sdk";
 import { fixDraw } from "@quorate/sdk/internal/draws";
 import { encodeJobRecord } from "@quorate/sdk/internal/steps";
 import type { RunOptions } from "@quorate/sdk/jobs";
@@ -66,6 +66,23 @@ describe("replicas on PostgreSQL", () => {
     const [record = assert.fail()] = await first.client.requester.listJobs();
     for (const key of [record.packageKey, record.encryptionPrivateKey])
       assert.ok(!(await dump(url)).includes(key.slice(2)));
+  });
+
+  it("pay once for a job that another has started, and report it", async (t) => {
+    const [url, getPaid] = [await newPooledDatabase(t), await countPayments()];
+    const replicas = await openTwo(t, url);
+    await replicas[0].startJob(job);
+
+    const texts = new Set<unknown>();
+    const onResult = (run: EndedRun) => texts.add(run.status === "finished" && run.text);
+    await Promise.all(replicas.map((each) => each.finishRuns({ wait: false, onResult, onError: assert.ifError })));
+    assert.deepEqual([[...texts], await getPaid()], [["42\n"], 1]);
+
+    await replicas[1].finishRuns({
+      wait: false,
+      onResult: () => assert.fail("It was reported."),
+      onError: assert.ifError,
+    });
   });
 
   it("share batches, series, draws and nonces", async (t) => {

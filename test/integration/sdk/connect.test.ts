@@ -149,6 +149,33 @@ describe("connect", () => {
     assert.doesNotMatch(text, /rehearsal|0{64}/);
   });
 
+  it("runs a batch with only a total, at the published prices", async (t) => {
+    const quorate = await open(t, { onWarning: () => {} });
+    const { maxPrice: _, ...work } = job;
+    const { engine } = (await loadProgram({ program: "main.js", files: { "main.js": "" } })).manifest;
+
+    const body = { engines: [engine], prices: [{ token: market.chain.token, from: 900_000n }] };
+    const profiles = market.providers.map((provider) => ({
+      profile: { provider, body },
+      presence: { expiry: 2 ** 40 },
+    }));
+    Object.assign(quorate.client.relays, { listProfiles: async () => profiles, listTerms: async () => [] });
+
+    const batch = {
+      ...work,
+      files: { "main.js": "print(quorate.args[0])" },
+      tasks: [{ args: ["a"] }, { args: ["b"] }],
+    };
+    await assert.rejects(quorate.runBatch({ ...batch, maxTotal: "1" }), { code: "BUDGET_TOO_LOW" });
+
+    const { results, cost } = await quorate.runBatch({ ...batch, maxTotal: "9" });
+    assert.deepEqual(
+      results.map((result) => result?.text),
+      ["a\n", "b\n"],
+    );
+    assert.ok(cost > 0n && cost <= 9_000_000n);
+  });
+
   it("runs a batch once, and pays nothing for a broken program or files that share a name", async (t) => {
     const quorate = await open(t, { onWarning: () => {} });
     const money = await getMoney(quorate);
