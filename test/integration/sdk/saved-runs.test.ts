@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core/internal";
+import { FatalError, isQuorateError, RetryableError, readDataNote, type Store } from "@quorate/core/internal";
 import type { EndedRun } from "@quorate/sdk";
 import { drawSeed } from "@quorate/sdk/draws";
 import { memorySendingStore } from "@quorate/sdk/internal";
@@ -60,7 +60,8 @@ async function setUp(t: TestContext) {
 
   const { chain, network } = market;
   const home = await temporaryFolder(t);
-  const open = () => connect({ network, wallet: chain.account(1), home, store, onWarning() {} });
+  const open = (dailyJobBudget?: string) =>
+    connect({ network, wallet: chain.account(1), home, store, dailyJobBudget, onWarning() {} });
   const quorate = await open();
 
   const events = { address: chain.domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
@@ -201,6 +202,85 @@ describe("a started job", () => {
     assert.partialDeepStrictEqual(await quorate.startJob(request), { status: "finished", jobId: ended.jobId });
     assert.partialDeepStrictEqual(await quorate.listRuns(), [{ id: "gifts", status: "finished", cost: ended.cost }]);
     assert.deepEqual((await quorate.certify("gifts")).result, ended.bytes);
+  });
+
+  it("follows a repeated call's higher price and lower total, and refuses a lower price", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    const first = await quorate.startJob({ ...invoice, maxPrice: "0.5" });
+    await assert.rejects(quorate.startJob({ ...invoice, maxPrice: "0.1" }), { code: "RUN_ID_REUSED" });
+
+    const raised = await quorate.startJob(invoice);
+    assert.deepEqual(raised.run?.replaced, [first.jobId]);
+    await assert.rejects(quorate.startJob({ ...invoice, maxTotal: "0.5" }), { code: "BUDGET_TOO_LOW" });
+
+    const lowered = await quorate.startJob({ ...invoice, maxTotal: "4" });
+    assert.equal((await quorate.startJob({ ...invoice, maxTotal: "4" })).jobId, lowered.jobId);
+    assert.partialDeepStrictEqual(
+      [await finishAll(quorate), await countPaid()],
+      [[{ status: "finished", jobId: lowered.jobId, run: { maxTotal: 4_000_000n } }], 1],
+    );
+  });
+
+  /** Makes the stored runs as old as can be. */
+  function ageRuns(values: Map<string, string>): void {
+    for (const [key, text] of values)
+      if (key.includes("/runs/job-")) values.set(key, JSON.stringify({ ...JSON.parse(text), createdAt: 0 }));
+  }
+
+  it("fails with its cause once it has hired no panel for an hour, and can be started again", async (t) => {
+    const { quorate, open, values, countPaid } = await setUp(t);
+    await quorate.startJob(invoice);
+    const poor = await open("0.1");
+
+    const onError = t.mock.fn((_error: unknown) => {});
+    await poor.finishRuns({ wait: false, onResult: () => assert.fail("It's too early."), onError });
+    assert.ok(isQuorateError(onError.mock.calls[0]?.arguments[0], "BUDGET_TOO_LOW"));
+
+    // The handler fails, so the second report comes from the store.
+    ageRuns(values);
+    const failing = t.mock.fn((_run: EndedRun) => assert.fail("The handler fails."));
+    await poor.finishRuns({ wait: false, onResult: failing, onError() {} });
+    const reports = [failing.mock.calls[0]?.arguments[0], ...(await finishAll(quorate))];
+    assert.deepEqual(
+      reports.map((run) => run?.status === "failed" && run.error.code),
+      ["BUDGET_TOO_LOW", "BUDGET_TOO_LOW"],
+    );
+    assert.deepEqual([(await quorate.getRun("invoice"))?.status, await finishAll(quorate)], ["failed", []]);
+
+    assert.equal((await quorate.startJob(invoice)).status, "unpaid");
+    assert.partialDeepStrictEqual([await finishAll(quorate), await countPaid()], [[{ text: "42\n" }], 1]);
+  });
+
+  it("fails once it has hired no second panel for an hour", async (t) => {
+    const { quorate, open, values, countPaid } = await setUp(t);
+    await payAndStop(quorate, invoice);
+    await waitForSettlement(quorate.client, (await quorate.getRun("invoice"))?.jobId ?? assert.fail());
+
+    const [path, text] = [...values].find(([key]) => key.includes("/runs/job-")) ?? assert.fail();
+    const run = JSON.parse(text);
+    run.parts[0][0].end = { outcome: "inconclusive", cost: "0", panel: [], dishonest: [], unable: [] };
+    values.set(path, JSON.stringify({ ...run, createdAt: 0 }));
+
+    const [ended] = await finishAll(await open("0.1"));
+    assert.equal(ended?.status === "failed" && ended.error.code, "BUDGET_TOO_LOW");
+    assert.deepEqual([(await quorate.getRun("invoice"))?.status, await countPaid()], ["failed", 1]);
+  });
+
+  it("isn't paid for if its call is aborted, and says if the store leaves that unknown", async (t) => {
+    const { quorate, store, countPaid } = await setUp(t);
+    const { put } = store;
+    const stop = new AbortController();
+
+    store.put = async (key, value) => {
+      await put(key, value);
+      if (key.includes("/runs/job-")) stop.abort();
+    };
+    await assert.rejects(quorate.startJob(invoice, { signal: stop.signal }), { name: "AbortError" });
+    assert.deepEqual([await finishAll(quorate), await countPaid()], [[], 0]);
+
+    store.put = (key, value) => (key.includes("/started-") ? Promise.reject(new Error("cut")) : put(key, value));
+    await assert.rejects(quorate.startJob(invoice), { name: "RetryableError", message: /may or may not pay/ });
+    await quorate.cancelRun("invoice");
   });
 
   it("takes over a run whose id wasn't saved", async (t) => {

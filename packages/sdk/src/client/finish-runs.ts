@@ -1,13 +1,14 @@
-import { isQuorateError, type QuorateError, RetryableError } from "@quorate/core/internal";
+import { FatalError, isQuorateError, type QuorateError, RetryableError } from "@quorate/core/internal";
 import { type ResultSource, reportResults } from "../common/report-results.ts";
 import { withPlainJson } from "../common/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { continueRun } from "../jobs/continue-run.ts";
 import { tryClaim } from "../jobs/engine/claim.ts";
 import { getRunKey } from "../jobs/engine/identity.ts";
-import { readPartStatus } from "../jobs/engine/request.ts";
-import { parseState } from "../jobs/engine/saved-state.ts";
-import { getCurrent, getFirstJob, type RunState } from "../jobs/engine/state.ts";
+import { dropRequest, readPartStatus } from "../jobs/engine/request.ts";
+import { loadState, parseState, saveState } from "../jobs/engine/saved-state.ts";
+import { getCurrent, getFirstJob, hasFailed, type RunState } from "../jobs/engine/state.ts";
+import { getOpener } from "../jobs/opener.ts";
 import { isStarted, listOpenKeys, markReported, markStarted } from "../jobs/storage/run-index.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { ConnectionContext } from "./context.ts";
@@ -38,6 +39,9 @@ const POLL_GAP_MS = 50;
 
 /** No repetition without the call's data gets past these. */
 const DEAD_ENDS = ["REQUEST_EXPIRED", "RESULT_EXPIRED"];
+
+/** How long after its start a run may go on failing to hire a panel. Its price never rises, so waiting needn't help. */
+const MAX_HIRING_MS = 3_600_000;
 
 /** See `RunCalls.finishRuns`. */
 export function finishRuns(context: ConnectionContext, client: JobClient, options: FinishRunsOptions): Promise<void> {
@@ -111,9 +115,49 @@ async function endRun(client: JobClient, run: RunState, id: string, call: RunOpt
   } catch (error) {
     if (!isQuorateError(error)) throw error;
 
+    const failure = await giveUp(client, run.key, error, call.signal);
+    if (failure !== undefined) return { id, status: "failed", error: failure };
+
     const hasEnded = run.finishedAt !== undefined && getCurrent(run, 0)?.end?.outcome !== "result";
     const isFinal = DEAD_ENDS.includes(error.code) || (hasEnded && !(error instanceof RetryableError));
     if (!isFinal) throw error;
     return { id, status: error.code === "JOB_CANCELED" ? "canceled" : "failed", error };
   }
+}
+
+/** Ends a run that has waited too long for a panel, and returns its error. Undefined if it goes on, or has ended. */
+async function giveUp(
+  client: JobClient,
+  key: string,
+  cause: QuorateError,
+  signal: AbortSignal | undefined,
+): Promise<FatalError | undefined> {
+  const { runStore, clock } = client;
+  const { code, details } = cause;
+
+  // The call that failed may have changed its copy without saving it.
+  const run = await loadState(runStore, key);
+  const attempt = run && getCurrent(run, 0);
+  if (run === undefined || attempt === undefined || run.finishedAt !== undefined) return undefined;
+
+  // An outage says nothing about the run.
+  const isOverdue = clock.now() - run.createdAt >= MAX_HIRING_MS && !code.endsWith("_UNREACHABLE");
+  if (!isOverdue && code !== "REQUEST_EXPIRED") return undefined;
+
+  const payment = await readPartStatus(client, run, 0, signal);
+  const isHiring = payment === undefined ? hasFailed(attempt, []) : payment.isUnpaid;
+  if (!isHiring) return undefined;
+
+  if (payment !== undefined && attempt.panel === "first") {
+    const message = `${cause.message} This run has ended, and has paid nothing. Its id can be started again.`;
+    await getOpener(client).cancel(attempt.jobId, signal);
+    await saveState(runStore, { ...run, failure: { code, message, details }, finishedAt: clock.now() });
+    return new FatalError(code, message, { details, cause });
+  }
+
+  if (payment !== undefined) await dropRequest(client, run, 0, payment, signal);
+  await saveState(runStore, { ...run, finishedAt: clock.now() });
+
+  const message = `${cause.message} This run has ended without a second panel. A new id pays for a new job.`;
+  return new FatalError(code, message, { details, cause });
 }

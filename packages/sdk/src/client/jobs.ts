@@ -78,7 +78,8 @@ export type JobCalls = {
   ): Promise<RunOutput & WithResult<Name> & WithWarnings & WithTables>;
   /**
    * Previews a job, uploads it, publishes its request, and returns. It pays nothing: `finishRuns` or `resumeRun` does
-   * the rest, in any process with this store. A repeated call says where the run stands.
+   * the rest, in any process with this store. A repeated call says where the run stands, and applies a lower
+   * `maxTotal`, or a higher `maxPrice` if it's unpaid.
    *
    * @throws FatalError `RUN_ID_REUSED`, `RUN_ERASED`; what `runJob` throws before it has offers.
    */

@@ -32,7 +32,7 @@ export type RunCalls = {
   listRuns(options?: Pick<RunOptions, "signal">): Promise<readonly ListedRun[]>;
   /**
    * Pays for the runs that `startJob` began, in any process, and takes them to their end. It also finishes a `runJob`
-   * with an `id` that was interrupted after its payment.
+   * with an `id` that was interrupted after its payment. A run that still can't hire a panel an hour after its start fails.
    */
   finishRuns(options: FinishRunsOptions): Promise<void>;
   /**

@@ -18,6 +18,9 @@ import type { RunOptions, RunOutput } from "./types.ts";
  * @throws FatalError `REQUEST_EXPIRED`; what `runJob` throws.
  */
 export async function continueRun(client: JobClient, run: RunState, id: string, call: RunOptions): Promise<RunOutput> {
+  const { failure } = run;
+  if (failure !== undefined) throw new FatalError(failure.code, failure.message, { details: failure.details });
+
   const renewed = (await isStarted(client.runStore, run.key)) ? await renewRequest(client, run, call) : undefined;
   if (renewed === undefined) await requirePayable(client, run, call.signal);
 

@@ -54,7 +54,8 @@ export async function getRun(client: JobClient, id: string, signal?: AbortSignal
     if (state === undefined) return reserved && { id, status: reserved };
 
     const status = await readStatus(client, state, signal);
-    const isRepeated = status === "canceled" && state.finishedAt !== undefined && reserved === "unpaid";
+    const isFree = status === "canceled" || state.failure !== undefined;
+    const isRepeated = isFree && state.finishedAt !== undefined && reserved === "unpaid";
     if (isRepeated) return { id, status: "unpaid" };
 
     return withPlainJson({ id, ...describeRun(state, status) });
@@ -234,6 +235,8 @@ async function readStatus(
   state: RunState,
   signal: AbortSignal | undefined,
 ): Promise<RunStatus["status"]> {
+  if (state.failure !== undefined) return "failed";
+
   const { end, panel } = getLatest(state);
   const isFinished = state.finishedAt !== undefined;
   if (end !== undefined && isFinished) return end.outcome === "result" ? "finished" : "failed";

@@ -13,6 +13,7 @@ const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}
   encode: String,
 });
 const addresses = z.array(addressSchema);
+const details = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 const flag = z.boolean().optional();
 
 const attemptSchema = z.strictObject({
@@ -72,6 +73,7 @@ const stateSchema = z.strictObject({
     })
     .optional(),
   replaced: z.array(hexSchema(32)).optional(),
+  failure: z.strictObject({ code: z.string(), message: z.string(), details: details.optional() }).optional(),
   finishedAt: z.int().optional(),
 }) as z.ZodType<RunState, unknown>;
 
@@ -115,7 +117,7 @@ export function parseState(text: string, key: string): RunState | undefined {
 }
 
 /** The public form of a job's run. */
-export function toRun({ parts: [attempts = []], ...state }: RunState): Run {
+export function toRun({ parts: [attempts = []], failure: _failure, ...state }: RunState): Run {
   const { split: _split, callHash: _hash, loader: _loader, interpreter: _python, moved: _moved, ...common } = state;
   return { ...common, version: 1, attempts: attempts.map(({ jobId, end }) => (end ? { jobId, end } : { jobId })) };
 }

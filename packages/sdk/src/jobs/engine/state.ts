@@ -1,4 +1,4 @@
-import type { RunLimits } from "@quorate/core/internal";
+import type { QuorateError, RunLimits } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import { hasAddress, uniqueAddresses } from "../steps/offers/gather-offers.ts";
 import type { PublishVia } from "../steps/request/publish.ts";
@@ -76,6 +76,8 @@ export type RunState = {
   readonly split?: TaskSplit | undefined;
   /** Unpaid requests that were given up. They are never paid for. */
   replaced?: readonly Hex[] | undefined;
+  /** Why `finishRuns` gave up a run that had paid nothing. Its request is canceled. */
+  readonly failure?: Pick<QuorateError, "code" | "message" | "details"> | undefined;
   /** In Unix milliseconds. */
   finishedAt?: number | undefined;
 };
