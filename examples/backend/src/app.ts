@@ -92,6 +92,8 @@ const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
   if (isQuorateError(error, "RUN_ID_REUSED"))
     return response.status(409).json({ error: "This key belongs to another report. A new key pays for a new job." });
   if (isQuorateError(error, "RUN_ERASED")) return response.status(410).json({ error: "This report was erased." });
+  if (isQuorateError(error, "RESULT_EXPIRED"))
+    return response.status(410).json({ error: "This report wasn't collected in time. A new key pays for a new job." });
   if (BAD_TABLE.some((code) => isQuorateError(error, code))) return response.status(422).json({ error: error.message });
   // Express marks the errors that a client caused, such as a body that's too large.
   if (error.expose) return response.status(error.status).json({ error: error.message });

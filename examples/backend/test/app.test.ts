@@ -90,7 +90,7 @@ test("reports a key that was used for another table", async (t) => {
 
 test("asks for a retry only if that can help", async (t) => {
   const { startJob, post } = await start(t);
-  const statuses = { RUN_ERASED: 410, USAGE_FILE: 422, USAGE_PROGRAM: 422, FUNDS_MISSING: 503 };
+  const statuses = { RUN_ERASED: 410, RESULT_EXPIRED: 410, USAGE_FILE: 422, USAGE_PROGRAM: 422, FUNDS_MISSING: 503 };
 
   for (const [code, status] of Object.entries(statuses)) {
     startJob.mock.mockImplementation(() => Promise.reject(new FatalError(code, "It failed.")));

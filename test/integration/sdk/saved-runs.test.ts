@@ -565,6 +565,19 @@ describe("a finished run whose relays have dropped its job", () => {
     await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { code: "RESULT_NOT_DELIVERED" });
   });
 
+  it("doesn't stay settled if nobody collected it in time", async (t) => {
+    const { quorate, output } = await finish(t, { ...invoice, localRun: false });
+    const { keyStore, runStore } = quorate.client;
+    for (const record of await keyStore.list()) await keyStore.put({ ...record, createdAt: 0 });
+    for (const key of await runStore.keys("result-")) await runStore.delete(key);
+    const { finishedAt: _, ...run } = JSON.parse((await runStore.get(output.run.key)) ?? "");
+    await runStore.put(run.key, JSON.stringify(run));
+    assert.equal((await quorate.getRun("invoice"))?.status, "settled");
+
+    await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { code: "RESULT_EXPIRED" });
+    assert.equal((await quorate.getRun("invoice"))?.status, "finished");
+  });
+
   it("fails for good past 1 MiB, unless a relay is silent, and its repeated call recomputes it", async (t) => {
     const request = { ...invoice, files: { "main.js": 'print("x".repeat(2 ** 20))' } };
     const { quorate, output, answer, countPaid } = await finish(t, request);

@@ -11,6 +11,7 @@ import { resumeSession } from "./resume-session.ts";
 import { getRequestOptions } from "./second-panel.ts";
 import { isStarted } from "./storage/run-index.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
+import { endIfExpired } from "./with-job.ts";
 
 /**
  * Takes a run to its end. The caller holds its lock.
@@ -24,7 +25,8 @@ export async function continueRun(client: JobClient, run: RunState, id: string, 
   const renewed = (await isStarted(client.runStore, run.key)) ? await renewRequest(client, run, call) : undefined;
   if (renewed === undefined) await requirePayable(client, run, call.signal);
 
-  return await finishJob(renewed ?? (await resumeSession(client, run, {}, call)), call, id);
+  const session = renewed ?? (await resumeSession(client, run, {}, call));
+  return await finishJob(session, call, id).catch((error: unknown) => endIfExpired(session, error));
 }
 
 /** No call repeats a run that `startJob` began. So if its request runs out unpaid, the relays' package gets a new one. */

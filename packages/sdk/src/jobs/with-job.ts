@@ -137,8 +137,8 @@ async function continuePaid(
   return await repeatSession(client, run, { draft: later, pkg: undefined }, call);
 }
 
-/** If even its own call can't get a run's result, the next such call pays for a new job. */
-async function endIfExpired({ state, client, save }: JobSession, error: unknown): Promise<never> {
+/** Ends a run whose result can't be had anymore. Without an `id`, the next such call pays for a new job. */
+export async function endIfExpired({ state, client, save }: JobSession, error: unknown): Promise<never> {
   if (isQuorateError(error, "RESULT_EXPIRED")) {
     state.finishedAt ??= client.clock.now();
     await save();
