@@ -25,6 +25,9 @@ const RELOAD_KEY = "quorate.paying";
 const handover = takeOverFromReload();
 const confirmed = createStore(handover.ids ?? []);
 
+/** The batches that this page has created, and not yet begun. No other browser can have a copy of them. */
+export const newBatches: Set<string> = new Set();
+
 /** The form on its way to the relays, or why it didn't get there. */
 export const submission: Store<Submission> = createStore<Submission>({
   isBusy: false,

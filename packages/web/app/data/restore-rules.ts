@@ -49,6 +49,7 @@ const batchSchema = z.object({
   wishes: z.object({ token: address }),
   jobs: z.record(z.string(), hash),
   requested: z.array(hash).optional(),
+  ignored: z.array(hash).optional(),
   opened: z.array(index),
   costs: z.record(z.string(), z.bigint()),
 });

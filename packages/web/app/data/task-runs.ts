@@ -37,6 +37,8 @@ export type TaskRun = {
   readonly jobs: Readonly<Record<number, Hex>>;
   /** Every job that was requested, including those that were replaced. A stored batch may lack it. */
   readonly requested?: readonly Hex[] | undefined;
+  /** Jobs of its payer that it doesn't list, and despite which the user chose to pay. */
+  readonly ignored?: readonly Hex[] | undefined;
   /** Indexes of the open jobs, which continue without this browser. */
   readonly opened: readonly number[];
   /** The cost of each job whose results are stored, in base units. */

@@ -3,13 +3,13 @@ import { expect, type Page, test } from "@playwright/test";
 const PASSPHRASE = "correct horse";
 
 /** Fills in the backup form that the page shows, and returns the file's path. */
-export async function saveBackup(page: Page): Promise<string> {
+export async function saveBackup(page: Page, name = "keys.json"): Promise<string> {
   await page.getByLabel("Passphrase for the file").fill(PASSPHRASE);
   await page.getByLabel("Repeat the passphrase").fill(PASSPHRASE);
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Export the keys" }).click();
 
-  const path = test.info().outputPath("keys.json");
+  const path = test.info().outputPath(name);
   await (await download).saveAs(path);
   await expect(page.getByText("is in your downloads")).toBeVisible();
   return path;

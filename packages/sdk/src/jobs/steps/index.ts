@@ -10,6 +10,7 @@ export * from "../../steps.ts";
 export type { OfferDiagnosis } from "./offers/diagnose-offers.ts";
 export type { ReceivedOffer } from "./offers/examine-offer.ts";
 export { filterTrusted, type KnownProvider, listProviders } from "./offers/list-providers.ts";
+export { findOpenedJobs, type OpenedJobs, type SearchStart } from "./payment/opened-jobs.ts";
 export { buildRequest } from "./request/build-request.ts";
 export {
   compareTerms,

@@ -92,7 +92,7 @@ export async function findTaggedJobs(client: MarketClient, search: Search): Prom
 }
 
 /** The first block from `from` on that is at or after a time. Undefined if the endpoints have pruned it. */
-async function findFirstBlock(
+export async function findFirstBlock(
   client: MarketClient,
   time: number,
   from: number,
@@ -111,7 +111,11 @@ function skipPruned(error: unknown): undefined {
 }
 
 /** The endpoint that answers may lag, so each of the others gets a moment to add what it has seen since. */
-async function findLatestOpenings(client: MarketClient, { requester }: Search, from: number): Promise<Opening[]> {
+export async function findLatestOpenings(
+  client: MarketClient,
+  { requester }: Pick<Search, "requester">,
+  from: number,
+): Promise<Opening[]> {
   const endpoints: readonly Pick<PublicClient, "request">[] = client.public.transport.transports ?? [];
   if (endpoints.length < 2) return [];
 

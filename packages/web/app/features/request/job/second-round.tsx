@@ -1,14 +1,17 @@
 import { getRunCost } from "@quorate/sdk/internal/jobs";
 import type { JobRecord } from "@quorate/sdk/internal/steps";
+import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, isAddressEqual } from "viem";
-import { useProfiles, useSession, useToken } from "../../../connection/index.ts";
+import { useJobClient, useProfiles, useSession, useToken } from "../../../connection/index.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { isOnline } from "../../../parts/online.ts";
 import { Connect } from "../../../shell/connect.tsx";
 import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { ProviderIdentity } from "../checkout/provider-row.tsx";
+import { getJobSources } from "../payment/job-sources.ts";
+import { mayHaveSecondPanel } from "../payment/paid-elsewhere.ts";
 import type { End } from "./round-outcome.tsx";
 import type { PageRun } from "./use-run.ts";
 
@@ -25,6 +28,17 @@ export function SecondRound({
   const { run, plan, consent, error, canSend, resume } = page;
   const { account } = useSession();
   const unit = useToken(record.request.token);
+  const client = useJobClient();
+  const elsewhere = useQuery({
+    queryKey: ["second panel elsewhere", record.jobId],
+    enabled: consent === undefined,
+    gcTime: 0,
+    staleTime: 0,
+    networkMode: "always",
+    refetchOnWindowFocus: true,
+    // A search that fails rules nothing out.
+    queryFn: ({ signal }) => mayHaveSecondPanel(record, getJobSources(client, signal)).catch(() => true),
+  });
   if (run === undefined) return;
   const left = formatAmount(run.maxTotal - getRunCost(run), unit);
 
@@ -32,6 +46,8 @@ export function SecondRound({
     if (consent !== undefined) return <Wait>{getWaitWords(page, account?.isBurner === true)}</Wait>;
 
     if (account === undefined) return <Connect kind="primary" />;
+
+    if (elsewhere.isPending) return <Wait>Checking what has been paid for already</Wait>;
 
     const getHint = () => {
       if (!canSend) return "Connect the account that requested the job to continue.";
@@ -67,6 +83,14 @@ export function SecondRound({
         {page.draft === undefined ? (
           <Note tone="warn">
             <p>This job was started in another browser. If you paid for a second round there, you'd pay again here.</p>
+          </Note>
+        ) : undefined}
+        {page.draft !== undefined && elsewhere.data === true ? (
+          <Note tone="warn">
+            <p>
+              Your account may have paid for a second round in another browser, or after your backup. If it has, you'd
+              pay again here.
+            </p>
           </Note>
         ) : undefined}
         {error === undefined ? undefined : <ErrorNote error={error} />}

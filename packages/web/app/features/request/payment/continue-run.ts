@@ -44,7 +44,7 @@ export async function continueRun<Output>(consent: Consent, ports: RunPorts<Outp
     // The SDK then stops with its own explanation.
     if (plan.obstacle === "budget") return true;
 
-    // A run without its form came from a backup, and the browser that started it may have paid for a second panel.
+    // A run without its form began in another browser, which may have paid for a second panel.
     const isAutomatic = isBurner && hasForm && ports.isConfirmed();
     const isAllowed = plan.options !== undefined && canSend && (consent.secondPanel === true || isAutomatic);
     if (!isAllowed) ports.onPlan(plan);

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { JobOptions, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/internal/jobs";
 import type { ResultPlan } from "@quorate/sdk/internal/links";
+import type { JobRecord, OpenedJobs } from "@quorate/sdk/internal/steps";
 import { testAddress, testHash } from "@quorate/testkit";
-import { getAddress } from "viem";
+import { getAddress, type Hex } from "viem";
+import { privateKeyToAddress } from "viem/accounts";
 import { takeOver } from "../../../data/handover.ts";
 import type { TaskRun, TaskWork } from "../../../data/task-runs.ts";
 import { getQuote } from "../terms/quote.ts";
@@ -11,6 +13,7 @@ import { allowQuote } from "./allowance.ts";
 import { GAS_PER_JOB, getFunding, toBatchRequest } from "./batch-payment.ts";
 import { type Consent, continueRun, type RunPorts } from "./continue-run.ts";
 import { requireAsShown } from "./link-payment.ts";
+import { getPaidElsewhere, type JobSources, mayHaveSecondPanel, requireNotPaidElsewhere } from "./paid-elsewhere.ts";
 import { chooseJobStep, mayResumeBatch } from "./unattended.ts";
 
 const [first, second, stranger] = [testAddress(0xa1), testAddress(0xb2), testAddress(0xc3)];
@@ -211,6 +214,68 @@ describe("a batch", () => {
     const { earlier } = toBatchRequest({ ...begun, costs: { 0: 5n }, leftOut: [4], progress }, work, false);
     assert.deepEqual(earlier, { jobs: begun.jobs, costs: { 0: 5n }, lost: 7n, leftOut: { 4: "" } });
     assert.equal(toBatchRequest({ ...run, secondPanel: undefined }, work, false).earlier?.lost, 0n);
+  });
+});
+
+describe("work that may have gone on in another browser", () => {
+  const [own, replaced, later, other] = [testHash(1), testHash(2), testHash(3), testHash(4)];
+  const terms = { id: "b", label: "May", createdAt: 100_000_000, owner: first, count: 3, perJob: 1, wishes: options };
+  const direct: TaskRun = { ...terms, jobs: { 0: own }, requested: [replaced, own], opened: [0], costs: {} };
+  const funded = { ...direct, purse: testHash(7) };
+  const found = (...jobIds: Hex[]): OpenedJobs => ({ jobIds, isComplete: true });
+  const incomplete = { jobIds: [], isComplete: false };
+
+  const createSources = (opened: OpenedJobs, labels: Record<Hex, string> = {}): JobSources => ({
+    findOpened: async () => opened,
+    getRecord: async (jobId) => (labels[jobId] === undefined ? undefined : { label: labels[jobId], createdAtBlock: 5 }),
+  });
+  const ask = (run: TaskRun, sources: JobSources, accepted?: OpenedJobs, runs: TaskRun[] = []) =>
+    requireNotPaidElsewhere(run, runs, sources, accepted).catch((error) => getPaidElsewhere(error) ?? error);
+
+  it("stops a batch whose payer has paid for jobs that it doesn't list", async () => {
+    for (const run of [direct, funded]) {
+      assert.equal(await ask(run, createSources(found(own, replaced))), undefined);
+      assert.deepEqual(await ask(run, createSources(found(own, later))), found(later));
+    }
+  });
+
+  it("searches its payer's jobs from its first request, or from a day before it began", async () => {
+    const searches: unknown[] = [];
+    const findOpened: JobSources["findOpened"] = async (...search) => {
+      searches.push(search);
+      return found();
+    };
+    await ask(funded, { ...createSources(found(), { [replaced]: "May (1/3)" }), findOpened });
+    await ask(direct, { ...createSources(found()), findOpened });
+
+    assert.deepEqual(searches, [
+      [privateKeyToAddress(funded.purse), { block: 5 }],
+      [first, { time: 13_600 }],
+    ]);
+  });
+
+  it("stops a batch that has only got its jobs' keys, but not for the wallet's other work", async () => {
+    const sources = createSources(found(later, other), { [later]: "May (2/3)", [other]: "June" });
+    assert.deepEqual(await ask(funded, sources), found(later, other));
+    assert.deepEqual(await ask(direct, sources), found(later));
+    assert.equal(await ask(direct, sources, undefined, [{ ...direct, id: "twin", requested: [later] }]), undefined);
+    assert.equal(await ask({ ...funded, requested: undefined }, sources), undefined);
+  });
+
+  it("stops a batch after an incomplete search, and goes on only despite what the user was shown", async () => {
+    assert.deepEqual(await ask(funded, createSources(incomplete)), incomplete);
+    assert.deepEqual(await ask(funded, createSources(incomplete), found(later)), incomplete);
+    assert.equal(await ask(funded, createSources(incomplete), incomplete), undefined);
+
+    const sources = createSources(found(later, other));
+    assert.deepEqual(await ask(funded, sources, found(later)), found(later, other));
+    assert.equal(await ask({ ...funded, ignored: [other] }, sources, found(later)), undefined);
+  });
+
+  it("warns before a second panel, unless this browser has every job that was paid for since the first", async () => {
+    const record = { request: { requester: first }, createdAtBlock: 5 } as JobRecord;
+    const warns = (opened: OpenedJobs) => mayHaveSecondPanel(record, createSources(opened, { [own]: "May" }));
+    assert.deepEqual(await Promise.all([found(own), found(own, later), incomplete].map(warns)), [false, true, true]);
   });
 });
 

@@ -1,6 +1,7 @@
 import { readGasPrice } from "@quorate/chain/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { getFunds } from "@quorate/sdk/actions";
+import type { OpenedJobs } from "@quorate/sdk/internal/steps";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { requireBackup } from "../../../data/paying-seeds.ts";
 import {
@@ -9,14 +10,17 @@ import {
   getResultCache,
   isComplete,
   readRun,
+  readRuns,
   readWork,
   saveProgress,
   type TaskRun,
 } from "../../../data/task-runs.ts";
 import { getFunding, toBatchRequest } from "../payment/batch-payment.ts";
+import { getJobSources } from "../payment/job-sources.ts";
+import { requireNotPaidElsewhere } from "../payment/paid-elsewhere.ts";
 
 /** The current step of a batch. */
-export type RunStep = "paying" | "working" | "finality" | "checking" | "returning";
+export type RunStep = "searching" | "paying" | "working" | "finality" | "checking" | "returning";
 
 /** What {@link runTasks} works with. */
 export type RunPorts = {
@@ -32,6 +36,10 @@ export type RunPorts = {
   readonly mayAsk: boolean;
   /** The user asked to request jobs without results again, and saw what that can cost. */
   readonly retry: boolean;
+  /** It was created a moment ago, so nobody else can have paid for its jobs. */
+  readonly isNew: boolean;
+  /** What another browser may have paid for, if the user saw that and chose to pay anyway. */
+  readonly accepted: OpenedJobs | undefined;
   readonly signal: AbortSignal;
   readonly formatAmount: (amount: bigint) => string;
   readonly onStep: (step: RunStep) => void;
@@ -44,7 +52,8 @@ export type RunPorts = {
 /**
  * Starts or resumes a batch, and runs it until all its jobs have ended. Open jobs continue if it stops.
  *
- * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, `BACKUP_NEEDED`, the signal's reason.
+ * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, `BACKUP_NEEDED`,
+ *   `BATCH_PAID_ELSEWHERE`, the signal's reason.
  */
 export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   const { network, payer, onStep } = ports;
@@ -52,6 +61,13 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   if (run === undefined || work === undefined) return;
 
   if (!isComplete(run)) {
+    let check = ports.isNew ? Promise.resolve() : undefined;
+    const checkOnce = (): Promise<void> => (check ??= checkPayments(run, ports));
+
+    // Collecting results costs nothing, so the check can wait until a job has to be replaced.
+    const { all, paid } = countJobs(run);
+    if (paid < all || ports.retry) await checkOnce();
+
     const needsFunds = run.purseState !== "full" || ports.mayAsk;
     if (payer !== undefined && needsFunds) {
       onStep("paying");
@@ -60,7 +76,7 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
     }
 
     onStep("working");
-    await runJobs(run, work, ports);
+    await runJobs(run, work, ports, checkOnce);
   }
 
   const ended = await readRun(network, id);
@@ -70,10 +86,20 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   await emptyPayingAccount(ended, payer, ports);
 }
 
+async function checkPayments(run: TaskRun, { network, client, signal, accepted, onStep }: RunPorts): Promise<void> {
+  onStep("searching");
+  await requireNotPaidElsewhere(run, await readRuns(network), getJobSources(client, signal), accepted);
+  signal.throwIfAborted();
+
+  if (accepted !== undefined)
+    await changeRun(network, run.id, ({ ignored = [] }) => ({ ignored: [...ignored, ...accepted.jobIds] }));
+}
+
 async function runJobs(
   run: TaskRun,
   work: NonNullable<Awaited<ReturnType<typeof readWork>>>,
   ports: RunPorts,
+  beforePayment: () => Promise<void>,
 ): Promise<void> {
   const { network, client, signal, onStep, retry } = ports;
   const { id } = run;
@@ -83,7 +109,11 @@ async function runJobs(
     signal,
     diagnose: { format: ports.formatAmount },
     cache: getResultCache(id),
-    onProgress: (now) => saveProgress(network, id, now),
+    async onProgress(now) {
+      await saveProgress(network, id, now);
+      const hasUnpaidJob = Object.keys(now.jobs).length > now.opened.length;
+      if (hasUnpaidJob) await beforePayment();
+    },
     onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
     onEvent({ type }) {
       onStep(type === "localRun" ? "checking" : "working");

@@ -1,5 +1,6 @@
 import { isQuorateError } from "@quorate/core";
 import { type ReactNode, useEffect, useMemo } from "react";
+import type { Hex } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
 import { AddressName, Amount, useSession } from "../../../connection/index.ts";
@@ -33,8 +34,10 @@ import {
 } from "../../../ui/index.ts";
 import { RunAgain } from "../job/run-again.tsx";
 import { estimateRest } from "../payment/batch-payment.ts";
+import { getPaidElsewhere } from "../payment/paid-elsewhere.ts";
 import { BatchAgreement } from "./batch-agreement.tsx";
 import { BatchDriver } from "./batch-driver.tsx";
+import { PaidElsewhereNote } from "./paid-elsewhere-note.tsx";
 import { ResultsCard } from "./results-card.tsx";
 import type { RunStep } from "./run-tasks.ts";
 import { useBatchCost } from "./use-batch-cost.ts";
@@ -125,6 +128,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
 }
 
 const steps: Readonly<Record<Exclude<RunStep, "finality">, string>> = {
+  searching: "Checking what has been paid for already",
   paying: "Waiting for your wallet. Look for its window",
   working: "Providers are working on it",
   checking: "Running a job in this browser, to check it",
@@ -149,7 +153,11 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
   );
   const isDone = hasAllResults(run);
   const { total, withoutResults, isComplete } = useBatchCost(run);
-  const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
+  // A job that another browser has requested may well have results there.
+  const wasRequested = (jobId: Hex): boolean => run.requested?.includes(jobId) ?? true;
+  const replaced = [...withoutResults.keys()].filter(
+    (jobId) => wasRequested(jobId) && !Object.values(run.jobs).includes(jobId),
+  );
   const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
   const hasMoney = run.purse !== undefined && run.purseState !== "empty";
   const mayBeExposed = run.purse !== undefined && run.isPursePrivate !== true;
@@ -160,6 +168,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     navigate(routes.jobs.slice(1));
   };
   const { step, problems, error } = running;
+  const elsewhere = getPaidElsewhere(error);
   const isOnlyOutdated = isOutdated(running) && opened === ended.length;
 
   const renderActions = (): ReactNode => {
@@ -167,8 +176,16 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     if (running.canStart)
       return (
         <div className="row">
-          {isDone || isOnlyOutdated ? undefined : (
-            <Button kind="primary" onPress={running.start}>
+          {elsewhere === undefined ? undefined : (
+            <>
+              <Button onPress={() => running.start()}>Look again</Button>
+              <Button kind="danger" onPress={() => running.start(elsewhere)}>
+                Pay anyway
+              </Button>
+            </>
+          )}
+          {isDone || isOnlyOutdated || elsewhere ? undefined : (
+            <Button kind="primary" onPress={() => running.start()}>
               {problems.size > 0 || error !== undefined ? "Try again" : "Continue"}
             </Button>
           )}
@@ -190,7 +207,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {step === undefined || step === "finality" ? undefined : (
           <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
         )}
-        {isDone || isOutdated(running) ? undefined : <p className="soft">{describePaid(opened, jobs)}</p>}
+        {isDone || isOutdated(running) || elsewhere ? undefined : <p className="soft">{describePaid(opened, jobs)}</p>}
         {step === undefined || step === "returning" || opened === jobs ? undefined : (
           <div className="row">
             <Button onPress={running.stop}>Stop paying</Button>
@@ -200,7 +217,8 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {[...problems].map(([message, problem]) => (
           <ErrorNote key={message} error={problem} />
         ))}
-        {error === undefined ? undefined : <PaymentError error={error} />}
+        {elsewhere && <PaidElsewhereNote found={elsewhere} />}
+        {error === undefined || elsewhere ? undefined : <PaymentError error={error} />}
         {step !== undefined || opened === jobs || isOutdated(running) ? undefined : (
           <p className="soft">
             The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.

@@ -1,7 +1,8 @@
+import type { OpenedJobs } from "@quorate/sdk/internal/steps";
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { getPayingClient, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
-import { isConfirmed, savePurchase, setConfirmed, useIsConfirmed } from "../../../data/purchases.ts";
+import { isConfirmed, newBatches, savePurchase, setConfirmed, useIsConfirmed } from "../../../data/purchases.ts";
 import { countJobs, isComplete, type TaskRun } from "../../../data/task-runs.ts";
 import { useAttention } from "../../../lib/attention.ts";
 import { explain } from "../../../lib/explain.ts";
@@ -9,6 +10,9 @@ import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { mayResumeBatch } from "../payment/unattended.ts";
 import { emptyPayingAccount, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
+
+/** What differs between two starts of a batch. */
+type Start = Pick<RunPorts, "mayAsk" | "retry" | "accepted" | "isNew">;
 
 /** A batch's progress and controls. */
 export type Running = {
@@ -19,7 +23,8 @@ export type Running = {
   readonly error: unknown;
   /** Whether there is an account that can sign. */
   readonly canStart: boolean;
-  readonly start: () => void;
+  /** Takes what another browser may have paid for, if the user chose to pay anyway. */
+  readonly start: (accepted?: OpenedJobs) => void;
   /** Pays for no more jobs. Those that are paid for go on. */
   readonly stop: () => void;
   /** Returns the paying account's remaining money. */
@@ -43,7 +48,7 @@ export function useRunning(run: TaskRun): Running {
   const isOwner = wallet.wallet !== undefined && account?.address.toLowerCase() === owner.toLowerCase();
   const isFull = payer !== undefined && purseState === "full";
   const canStart = isFull || isOwner;
-  const ports = useRef<Omit<RunPorts, "signal" | "onStep" | "mayAsk" | "retry">>(undefined);
+  const ports = useRef<Omit<RunPorts, "signal" | "onStep" | keyof Start>>(undefined);
   const stop = (): void => {
     stopper.current?.abort();
     setConfirmed(id, false);
@@ -59,7 +64,7 @@ export function useRunning(run: TaskRun): Running {
     onProblem: (problem) => setProblems((before) => new Map(before).set(explain(problem).message, problem)),
   };
   const work = useCallback(
-    (task: (all: Omit<RunPorts, "mayAsk" | "retry">) => Promise<void>, first: RunStep): void => {
+    (task: (all: Omit<RunPorts, keyof Start>) => Promise<void>, first: RunStep): void => {
       const controller = new AbortController();
       const { signal } = controller;
       stopper.current?.abort();
@@ -84,7 +89,10 @@ export function useRunning(run: TaskRun): Running {
   );
   const first = payer === undefined || isFull ? "working" : "paying";
   const start = useCallback(
-    (mayAsk: boolean, retry: boolean) => work((all) => runTasks(id, { ...all, mayAsk, retry }), first),
+    (how: Omit<Start, "isNew">) => {
+      const isNew = newBatches.delete(id);
+      work((all) => runTasks(id, { ...all, ...how, isNew }), first);
+    },
     [work, id, first],
   );
   const mayStart = mayResumeBatch({
@@ -98,7 +106,7 @@ export function useRunning(run: TaskRun): Running {
   useEffect(() => {
     if (!mayStart || hasStarted.current) return;
     hasStarted.current = true;
-    start(false, false);
+    start({ mayAsk: false, retry: false, accepted: undefined });
   }, [mayStart, start]);
   useEffect(() => () => stopper.current?.abort(), []);
   return {
@@ -106,12 +114,12 @@ export function useRunning(run: TaskRun): Running {
     problems,
     error,
     canStart,
-    start() {
+    start(accepted) {
       hasStarted.current = true;
       setConfirmed(id, true);
       // The batch goes on even if the header can't show it.
       savePurchase(network, { kind: "batch", id }).catch(() => {});
-      start(isOwner, true);
+      start({ mayAsk: isOwner, retry: true, accepted });
     },
     stop,
     takeBack: () => work(async (all) => payer && emptyPayingAccount(run, payer, all), "returning"),

@@ -1,6 +1,6 @@
 import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
-import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
+import { newBatches, savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
@@ -58,6 +58,7 @@ export function useStartBatch({ stored: { draft, files } }: Order): StartBatch {
     );
     await deleteDraft();
 
+    newBatches.add(id);
     setConfirmed(id, true);
     await savePurchase(networkKey, { kind: "batch", id });
     showPurchase(routes.tasks(id));
