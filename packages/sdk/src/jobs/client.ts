@@ -37,8 +37,11 @@ export type JobClient = JobClientOptions &
     readonly workflows: {
       /** Created on first use, so that a page that only watches jobs doesn't load it. */
       opener?: JobOpener | undefined;
-      /** The local result of the run that was started last, so that resuming it needn't wait for a delivery. */
-      lastStarted?: { readonly jobId: Hex; readonly result: RunResult | undefined } | undefined;
+      /**
+       * The local result of the run that was started last, so that resuming it needn't wait for a delivery. A front end
+       * that resumes with another client gives both the same object.
+       */
+      started: { last?: { readonly jobId: Hex; readonly result: RunResult | undefined } | undefined };
     };
   };
 
@@ -55,6 +58,7 @@ const JOB_CLIENT_OPTIONS: OptionNames<JobClient> = {
 /** Creates the client that `runJob` and the other workflows take. Keep it: its calls share one queue. */
 export function createJobClient(options: JobClientOptions): JobClient {
   checkOptions("createJobClient", options, JOB_CLIENT_OPTIONS);
-  const client = { ...options, ...createRequesterContext(options), runStore: options.runStore, workflows: {} };
+  const workflows = { started: {} };
+  const client = { ...options, ...createRequesterContext(options), runStore: options.runStore, workflows };
   return Object.assign(client, { requester: bindRequester(client) });
 }

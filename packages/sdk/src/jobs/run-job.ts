@@ -62,7 +62,7 @@ export function startTaggedRun(
 export async function startDraft(client: JobClient, draft: JobDraft, call: StartOptions): Promise<Run> {
   return withDraft(client, draft, call, async (session, result) => {
     const jobId = await publishNewRun(session, call);
-    if (jobId !== undefined) client.workflows.lastStarted = { jobId, result };
+    if (jobId !== undefined) client.workflows.started.last = { jobId, result };
     return toRun(session.state);
   });
 }
@@ -86,12 +86,12 @@ export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptio
 
   options.signal?.throwIfAborted();
   return await withRunOfJob(client, jobId, async (state) => {
-    const started = client.workflows.lastStarted;
+    const started = client.workflows.started.last;
     const isStartedHere = started !== undefined && started.jobId === state.parts[0]?.[0]?.jobId;
     const local = isStartedHere ? { result: started.result } : {};
 
     const output = await finishJob(await resumeSession(client, state, local, options), options);
-    if (isStartedHere) client.workflows.lastStarted = undefined;
+    if (isStartedHere) client.workflows.started.last = undefined;
     return output;
   });
 }

@@ -23,6 +23,9 @@ export type RequesterChoice = {
   readonly isHelping?: boolean | undefined;
 };
 
+/** The form starts a run, and its page resumes it with another client. */
+const started: JobClient["workflows"]["started"] = {};
+
 /** The single steps of {@link useJobClient}. */
 export function useRequester(choice: RequesterChoice = {}): Requester {
   return useJobClient(choice).requester;
@@ -46,7 +49,7 @@ export function useJobClient({
   return useMemo(() => {
     const [secret] = isRandom ? [] : (secrets ?? []);
     const paying = payer === undefined ? clients : { ...clients, jobs: payer };
-    return openJobClient(paying, {
+    const client = openJobClient(paying, {
       keyStore: jobStore,
       runStore,
       run: runInWorker,
@@ -58,5 +61,7 @@ export function useJobClient({
       earlierSecrets: secrets ?? [],
       ...(secret === undefined ? {} : { secret }),
     });
+    client.workflows.started = started;
+    return client;
   }, [clients, payer, selfHelp, policy, history, secrets, isRandom]);
 }
