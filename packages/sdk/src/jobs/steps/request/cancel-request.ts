@@ -4,7 +4,7 @@ import { type Hex, isAddressEqual } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getJob } from "../../../chain/actions/get-job.ts";
 import { mayTakeEffect } from "../../../chain/sending/resolve-pending.ts";
-import type { RequesterContext } from "../context.ts";
+import { getSigner, type RequesterContext } from "../context.ts";
 import { createSender } from "../payment/open-selected-job.ts";
 import { restoreSharedTransaction } from "../payment/shared-transaction.ts";
 import { isPublicJob } from "../storage/derive-job-keys.ts";
@@ -91,10 +91,9 @@ async function notifyProviders(context: RequesterContext, record: JobRecord, sig
 }
 
 /** Everyone knows a public job's key, so providers only believe its requester, who must be a plain account. */
-async function chooseSender(
-  { domain, signer, via }: RequesterContext,
-  { request }: JobRecord,
-): Promise<EnvelopeSigner | undefined> {
+async function chooseSender(context: RequesterContext, { request }: JobRecord): Promise<EnvelopeSigner | undefined> {
+  const { domain, via } = context;
+  const signer = getSigner(context);
   if (!(await isPublicJob(request, domain))) return privateKeyToAccount(generatePrivateKey());
 
   const canSign = via !== "chain" && signer !== undefined && isAddressEqual(signer.address, request.requester);

@@ -13,7 +13,7 @@ const key = testHash(1);
 const local = privateKeyToAccount(key);
 
 /** Uploads one block, and returns the account that signs the upload. */
-async function getUploader(account: Account | undefined, sender = account?.address) {
+async function getUploader(account: Account | undefined, sender?: string) {
   const relays = memoryRelays(testDomain);
   const uploaders: unknown[] = [];
   const putBlock: typeof relays.putBlock = (cid, bytes, options) => {
@@ -21,7 +21,11 @@ async function getUploader(account: Account | undefined, sender = account?.addre
     return relays.putBlock(cid, bytes);
   };
 
-  const context = { client: { wallet: { account } }, signer: { address: sender }, relays: { ...relays, putBlock } };
+  const context = {
+    client: { wallet: { account } },
+    signer: sender && { address: sender },
+    relays: { ...relays, putBlock },
+  };
   await uploadPackage(context as never, blocksOf(Uint8Array.of(1)));
   assert.equal(uploaders.length, 1);
   return uploaders[0];

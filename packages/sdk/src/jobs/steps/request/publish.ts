@@ -62,9 +62,10 @@ export async function uploadPackage(
 }
 
 /** Only a key in this process signs uploads. Any other signer may prompt for each block, even one on this machine. */
-function getUploader({ client: { wallet }, signer }: RequesterContext): PutBlockOptions["uploader"] {
+function getUploader(context: RequesterContext): PutBlockOptions["uploader"] {
+  const { wallet } = context.client;
   const account = wallet?.account;
-  if (account?.type !== "local" || account.address !== signer?.address) return undefined;
+  if (account?.type !== "local" || account.address !== getSigner(context)?.address) return undefined;
 
   const hasKey = account.source === "privateKey" || account.source === "hd";
   return hasKey ? { signer: account, purpose: "package" } : undefined;
