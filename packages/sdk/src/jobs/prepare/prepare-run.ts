@@ -48,10 +48,13 @@ export async function prepareRun(
   };
 
   if (opensNow) draft.checkTrust?.();
-  await validate(client, draft, call);
+  await validate(client, draft);
 
-  // Higher limits win no provider over, so a refusal needn't wait for the local run.
-  if (opensNow) await price({ pkg, jobs: 1 });
+  // Higher limits win no provider over, so a refusal needn't wait for the local run. But a batch's jobs
+  // aren't counted yet.
+  const hasTotal = draft.maxTotal !== undefined && !("tasks" in draft);
+  const early = opensNow || hasTotal ? await price({ pkg, jobs: 1 }) : undefined;
+  if (hasTotal && early !== undefined) requireBudget(early, 1, call);
 
   await draft.reservation?.requireActive();
   const sized = await size();
@@ -90,16 +93,12 @@ async function withWindows(
 }
 
 /** Refuses terms that the market or the key store would. */
-async function validate(client: JobClient, draft: JobDraft | BatchDraft, call: Preparation["call"]): Promise<void> {
-  const terms = withGivenPrice(draft);
-  const { options } = resolveRunTerms(terms);
+async function validate(client: JobClient, draft: JobDraft | BatchDraft): Promise<void> {
+  const { options } = resolveRunTerms(withGivenPrice(draft));
 
-  // A batch's jobs aren't counted yet, and they shorten its label.
-  if (!("tasks" in draft)) {
-    requireBudget(terms, 1, call);
-    if ((draft.label?.length ?? 0) > MAX_LABEL)
-      throw new FatalError("INVALID_OPTIONS", `A label has at most ${MAX_LABEL} characters. You haven't paid.`);
-  }
+  // A batch's jobs shorten its label.
+  if (!("tasks" in draft) && (draft.label?.length ?? 0) > MAX_LABEL)
+    throw new FatalError("INVALID_OPTIONS", `A label has at most ${MAX_LABEL} characters. You haven't paid.`);
 
   const { address: requester } = client.contract ?? requireAccount(client.client);
   const later = keccak256(requester);

@@ -10,14 +10,6 @@ export function getMaxJobCost(options: JobOptions): bigint {
   return getMaxEscrow(completeJobOptions(options));
 }
 
-/** Whether a total, if there is one, covers the first panels of so many jobs. */
-export function fitsTotal(
-  options: JobOptions,
-  { jobs = 1, maxTotal }: { readonly jobs?: number | undefined; readonly maxTotal?: bigint | undefined },
-): boolean {
-  return maxTotal === undefined || BigInt(jobs) * getMaxJobCost(options) <= maxTotal;
-}
-
 /**
  * The options of a second panel. Its quorum is never below the first panel's.
  *

@@ -56,6 +56,15 @@ test("the same providers cost the same at any maximum price", async () => {
     assert.equal((await estimateJob(client, { package: pkg, options: { token, priceCeiling } })).likelyCost, 2_505n);
 });
 
+test("the settlement fee shrinks to what the total has room for", async () => {
+  const client = createClient([700n, 800n, 900n]);
+  const job = { package: pkg, options: { token, priceCeiling: 10_000n, spares: 0 } };
+  const { options: usual, maxCost } = await estimateJob(client, job);
+
+  const { options: fitted } = await estimateJob(client, { ...job, maxTotal: maxCost - 1n });
+  assert.equal(fitted.carrierFee, usual.carrierFee - 1n);
+});
+
 test("a price far above the maximum doesn't raise the settlement fee with it", async () => {
   const estimate = await estimateJob(createClient([70n, 80n, 9_000n]), { package: pkg, options });
   assert.equal(estimate.options.carrierFee, 12n);

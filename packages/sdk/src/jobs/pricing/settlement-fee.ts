@@ -9,7 +9,7 @@ import {
 import type { KnownProvider } from "../steps/offers/list-providers.ts";
 import { compareTerms, type PlannedJob } from "../steps/request/compare-terms.ts";
 import { type JobOptions, resolveJobOptions } from "../steps/request/job-options.ts";
-import { fitsTotal } from "./budget.ts";
+import { getMaxJobCost } from "./budget.ts";
 import { suggestMaxPrice } from "./prices.ts";
 
 /** A job whose maximum price is set. `maxTotal` is for so many `jobs` together. */
@@ -43,11 +43,14 @@ export function suggestSettlementFee(providers: readonly KnownProvider[], job: P
   const asking = listAsking(providers, { ...job, wishes: { ...unpriced, carrierFee: forGas } });
   const prices = asking.map(({ price }) => min(price, priceCeiling));
   const usualPrice = suggestMaxPrice(prices, options) ?? priceCeiling;
-  const demanded = addMargin(getDemandedFee(asking, usualPrice, options.seats));
-  const fee = min(priceCeiling, [forGas, demanded].reduce(max, defaultCarrierFee(usualPrice)));
+  const minFee = getDemandedFee(asking, usualPrice, options.seats);
+  const fee = min(priceCeiling, [forGas, addMargin(minFee)].reduce(max, defaultCarrierFee(usualPrice)));
+  if (job.maxTotal === undefined) return fee;
 
-  // If the total has no room for it, providers add the rest to their prices.
-  return fitsTotal({ ...options, carrierFee: fee }, job) ? fee : min(fee, options.carrierFee);
+  // If the total has no room for all of it, providers add the rest to their prices. A draw's total is fixed before its
+  // lock, and gas may have risen since.
+  const room = job.maxTotal / BigInt(job.jobs ?? 1) - getMaxJobCost({ ...options, carrierFee: 0n });
+  return room > 0n && room >= minFee ? min(fee, room) : min(fee, options.carrierFee);
 }
 
 /** The providers that would take a job once its fees are right, cheapest first. */
