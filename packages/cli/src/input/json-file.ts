@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { decodeText, FatalError, isQuorateError } from "@quorate/core/internal";
+import { decodeText, FatalError, hideUrlKeys, isQuorateError } from "@quorate/core/internal";
 import { lineOfMember, readWrittenJson } from "@quorate/service/internal";
 
 const MAX_JSON_BYTES = 4 * 1_048_576;
@@ -23,6 +23,10 @@ function readText(path: string | 0, max: number = MAX_JSON_BYTES): string {
  * @throws FatalError `USAGE_FILE`
  */
 export function readTextFile(path: string, what: string, max?: number): string {
+  // A URL may have an API key, which the file system's error would repeat.
+  if (/^(https?|wss?):\/\//i.test(path))
+    throw new FatalError("USAGE_FILE", `${hideUrlKeys(path)} is a URL, but a ${what} is expected. Name a file.`);
+
   try {
     return readText(path === "-" ? 0 : path, max);
   } catch (cause) {
