@@ -116,6 +116,12 @@ describe("one account in one state folder", () => {
     );
   });
 
+  test("a command says so if a backend's job is under another passphrase than the key's", async (t) => {
+    const { open, quorate } = await createHome(t);
+    const id = await interrupt(await open({ passphrase: "another one" }));
+    await assert.rejects(quorate("job", "resume", id), /passphrase that connect\(\) was given/);
+  });
+
   test("job cancel withdraws a backend's unpaid request", async (t) => {
     const { open, quorate } = await createHome(t);
     await assert.rejects((await open()).runJob(job, { confirm: () => assert.fail("it crashes") }), /it crashes/);

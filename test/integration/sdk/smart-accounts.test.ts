@@ -14,7 +14,7 @@ const job = { program: "main.js", files: { "main.js": "print(6 * 7)" }, maxPrice
 let market: RelayMarket;
 
 const open = (wallet: ConnectOptions["wallet"], home: string) =>
-  connect({ network: market.network, wallet, home, onWarning: () => {} });
+  connect({ network: market.network, wallet, home, passphrase: "correct horse", onWarning: () => {} });
 
 describe("a smart account", { timeout: 180_000 }, () => {
   before(async () => {
@@ -22,7 +22,7 @@ describe("a smart account", { timeout: 180_000 }, () => {
   });
   after(() => market.stop());
 
-  it("runs a job with no special option, if it's a Safe", async (t) => {
+  it("runs a job with only a passphrase, if it's a Safe", async (t) => {
     const { wallet } = await createSafe(market.chain);
     const quorate = await open(wallet, await temporaryFolder(t));
 

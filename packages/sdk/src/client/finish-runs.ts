@@ -30,7 +30,7 @@ export type FinishRunsOptions = {
   readonly onResult: (run: EndedRun) => unknown;
   /** Gets each failure, which is retried. There's no ID if the store failed. Default: a warning. */
   readonly onError?: ((error: unknown, id: string | undefined) => void) | undefined;
-  /** False takes the runs that are open now to their end, and returns. Default true: it runs until the signal aborts. */
+  /** False takes its runs that are open now to their end, and returns. Default true: it runs until the signal aborts. */
   readonly wait?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 };

@@ -1,5 +1,5 @@
 // Gives a command the stores of its account, or of the job that it works on.
-import type { Address, Hex } from "@quorate/core/internal";
+import { type Address, FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
 import { type JobClient, memoryRunStore, type RunStore } from "@quorate/sdk/internal/jobs";
 import {
   type AccountFolder,
@@ -74,6 +74,22 @@ function withOtherJobs(context: Context, own: AccountFolder, store: AccountStore
     if (file.folder === undefined) return openUnmigratedJobs(context);
     return toJobStores(openAccountStore(context, file.folder)).keyStore;
   };
-  const get: RequesterKeyStore["get"] = (jobId) => locate(jobId).get(jobId);
+  const get: RequesterKeyStore["get"] = (jobId) =>
+    locate(jobId)
+      .get(jobId)
+      .catch((error: unknown) => explainPassphrase(context, jobId, error));
   return { runStore, keyStore: { ...keyStore, get, put: (record) => locate(record.jobId).put(record) } };
+}
+
+/** A passphrase from a file or the environment is the key's, and a connection may have had another. */
+async function explainPassphrase({ home }: Context, jobId: Hex, cause: unknown): Promise<never> {
+  const isWrong = isQuorateError(cause, "KEY_STORE_PASSPHRASE_WRONG");
+  // Only a passphrase hides a job's summary.
+  if (!isWrong || (await readSavedJob(home, jobId)) !== undefined) throw cause;
+
+  throw new FatalError(
+    "KEY_STORE_PASSPHRASE_WRONG",
+    `Job ${jobId} is encrypted under the passphrase that connect() was given, so nothing more was paid. Finish it with ` +
+      "the SDK, or run this in a terminal without --passphrase-file and QUORATE_PASSPHRASE, to be asked for both.",
+  );
 }

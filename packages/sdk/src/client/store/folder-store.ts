@@ -1,7 +1,7 @@
 // An account's store in a folder, which the command line and `connect` share. Each may have another secret, so a record
 // says which one it's under, and keeps it.
 import { join } from "node:path";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import { fileRunStore } from "../../store/file-run-store.ts";
 import { privateFiles } from "../../store/sealed-files.ts";
 import { type Peeked, type SealedRecords, type SealOptions, sealRecords } from "../../store/sealed-records.ts";
@@ -68,11 +68,7 @@ function openRecords(
     async get(id) {
       const found = access.isCommandLine ? await keyed.peek(id) : undefined;
       if (found !== undefined && !isFromCommandLine(found)) requireNotMoved(folder);
-      return await keyed.get(id).catch(async (error: unknown) => {
-        const isPassphraseWrong = isQuorateError(error, "KEY_STORE_PASSPHRASE_WRONG") && found !== undefined;
-        if (isPassphraseWrong && getProtection(found) === "passphrase") await rejectLocked(folder, "passphrase");
-        throw error;
-      });
+      return await keyed.get(id);
     },
 
     async put(id, text, open) {

@@ -99,6 +99,14 @@ test("a plain record that turns up under a passphrase is refused, and not adopte
   await assertCode((await open("remote", "horse")).queries.get(OTHER_ID), "KEY_STORE_DAMAGED");
 });
 
+test("a mistyped passphrase is refused before anything is stored under it", async (t) => {
+  const { open } = await setUp(t);
+  await (await open("remote", "horse")).checks.put(ID, SECRET);
+
+  await assertCode(open("remote", "hrose"), "KEY_STORE_PASSPHRASE_WRONG");
+  assert.equal(await (await open("remote", "horse")).checks.get(ID), SECRET);
+});
+
 test("a record keeps its secret, whoever updates it", async (t) => {
   const { open, openAsCommand } = await setUp(t);
   const [signing, withPassphrase] = [await open("private"), await open("private", "horse")];

@@ -6,8 +6,8 @@ import { requireAccount } from "../../chain/sending/send-call.ts";
 import { toPassphrase } from "../../store/passphrase.ts";
 import { type AccountFolder, getDefaultRoot, locateAccountFolder } from "./account-folders.ts";
 import { openSendingStore } from "./account-journal.ts";
-import type { AccountStore } from "./account-store.ts";
-import { type FolderAccess, openFolderStore } from "./folder-store.ts";
+import { type AccountStore, SEALED_SECTIONS } from "./account-store.ts";
+import { type FolderAccess, getProtection, openFolderStore } from "./folder-store.ts";
 import { moveFolder, requireReadable } from "./move-folder.ts";
 import { requireNotMoved } from "./moved-marker.ts";
 import { toSendingStore } from "./sending-store.ts";
@@ -74,6 +74,7 @@ async function openFolder(
   const access = getAccess(client, folder, options, secrets);
   const store = openFolderStore(folder, access);
   if (access.protection === "none") await requirePlainRecords(folder, store, warn);
+  if (access.protection === "passphrase") await requireSamePassphrase(folder, store);
 
   await upgradeFolder(folder);
   if (access.protection !== "none") await encryptPlainRecords(store);
@@ -98,6 +99,27 @@ function getAccess(
       return signed && toStoreKey(signed);
     },
   };
+}
+
+/** Records under a mistyped passphrase couldn't be finished with the right one. */
+async function requireSamePassphrase({ path }: AccountFolder, store: AccountStore): Promise<void> {
+  let cause: unknown;
+  for (const name of SEALED_SECTIONS) {
+    for (const id of await store[name].ids()) {
+      const found = await store[name].peek(id);
+      if (found === undefined || getProtection(found) !== "passphrase") continue;
+
+      try {
+        return void (await store[name].get(id));
+      } catch (error) {
+        cause = error;
+      }
+    }
+  }
+
+  if (cause === undefined) return;
+  const message = `The keys in ${path} are encrypted under another passphrase. Pass that one, or another directory.`;
+  throw new FatalError("KEY_STORE_PASSPHRASE_WRONG", message, { cause });
 }
 
 /** Without a secret, a connection can only finish what an earlier release stored in the clear. */

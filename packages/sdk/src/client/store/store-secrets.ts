@@ -20,7 +20,7 @@ export async function deriveStoreSecrets(
     const records = await peekAll(openFolderStore(folder, { protection: "none" }));
     if (!records.some(({ found }) => getProtection(found) === "signature" && !isFromCommandLine(found))) return [];
     warn(
-      `Keys in ${folder.path} are encrypted under a signature that others may see. For new jobs, pass a passphrase.`,
+      `Keys in ${folder.path} are encrypted under a signature that others may see. Only those stored with a passphrase aren't.`,
     );
   }
   return await signSecrets(client);
