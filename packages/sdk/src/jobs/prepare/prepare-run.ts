@@ -48,13 +48,14 @@ export async function prepareRun(
   };
 
   if (opensNow) draft.checkTrust?.();
-  await validate(client, draft);
 
-  // Higher limits win no provider over, so a refusal needn't wait for the local run. But a batch's jobs
+  // Higher limits lower no price and win no provider over, so a refusal needn't wait for the local run. A batch's jobs
   // aren't counted yet.
-  const hasTotal = draft.maxTotal !== undefined && !("tasks" in draft);
-  const early = opensNow || hasTotal ? await price({ pkg, jobs: 1 }) : undefined;
-  if (hasTotal && early !== undefined) requireBudget(early, 1, call);
+  const first = { pkg, jobs: 1 };
+  if (draft.maxTotal !== undefined && !("tasks" in draft))
+    requireBudget(await priceRun(client, draft, first, call), 1, call);
+  await validate(client, draft);
+  if (opensNow) await price(first);
 
   await draft.reservation?.requireActive();
   const sized = await size();
