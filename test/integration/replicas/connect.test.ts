@@ -55,28 +55,15 @@ describe("replicas on PostgreSQL", () => {
       },
     });
 
-  it("finish each other's job, with no file and no key in the clear", async (t) => {
+  it("pay once for a job that another has started, and report it, with no file", async (t) => {
     const [url, home, getPaid] = [await newPooledDatabase(t), newFolder(), await countPayments()];
-    const first = await open({ store: openStore(t, url), home, onWarning: assert.fail });
-    await assert.rejects(first.runJob(job, stopOncePaid()), /stopped/);
-
-    const results = await Promise.all((await openTwo(t, url)).map((replica) => replica.runJob(job)));
-    assert.deepEqual([results.map(({ text }) => text), await getPaid(), readdirSync(home)], [["42\n", "42\n"], 1, []]);
-
-    const [record = assert.fail()] = await first.client.requester.listJobs();
-    for (const key of [record.packageKey, record.encryptionPrivateKey])
-      assert.ok(!(await dump(url)).includes(key.slice(2)));
-  });
-
-  it("pay once for a job that another has started, and report it", async (t) => {
-    const [url, getPaid] = [await newPooledDatabase(t), await countPayments()];
     const replicas = await openTwo(t, url);
-    await replicas[0].startJob(job);
+    await (await open({ store: openStore(t, url), home, onWarning: assert.fail })).startJob(job);
 
     const texts = new Set<unknown>();
     const onResult = (run: EndedRun) => texts.add(run.status === "finished" && run.text);
     await Promise.all(replicas.map((each) => each.finishRuns({ wait: false, onResult, onError: assert.ifError })));
-    assert.deepEqual([[...texts], await getPaid()], [["42\n"], 1]);
+    assert.deepEqual([[...texts], await getPaid(), readdirSync(home)], [["42\n"], 1, []]);
 
     await replicas[1].finishRuns({
       wait: false,

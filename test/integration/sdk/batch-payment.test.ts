@@ -95,23 +95,4 @@ describe("the payments of a batch", { timeout: 120_000 }, () => {
     assert.deepEqual(await echo(own, ["a", "b"]), ["a", "b"]);
     assert.equal(new Set(await listOpenings(8)).size, 2);
   });
-
-  test("a crash when only one record has the transaction for both jobs costs neither twice", async () => {
-    await chain.mint(chain.account(7).address, 100n * PRICE);
-    const [keyStore, runStore, crash] = [memoryKeyStore(), memoryRunStore(), new AbortController()];
-    let noted = 0;
-    const put: typeof keyStore.put = async (record) => {
-      noted += record.transactions.length;
-      if (noted > 1) crash.abort(new Error("crash"));
-      crash.signal.throwIfAborted();
-      await keyStore.put(record);
-    };
-    const dying = createClient(7, { keyStore: { ...keyStore, put }, runStore });
-    await assert.rejects(echo(dying, ["a", "b"], crash.signal), /crash/);
-    assert.deepEqual((await keyStore.list()).map(({ transactions }) => transactions.length).toSorted(), [0, 1]);
-    assert.deepEqual(await listOpenings(7), []);
-
-    assert.deepEqual(await echo(createClient(7, { keyStore, runStore }), ["a", "b"]), ["a", "b"]);
-    assert.deepEqual([(await listOpenings(7)).length, (await keyStore.list()).length], [2, 2]);
-  });
 });

@@ -5,7 +5,6 @@ import { after, before, describe, type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { escrowOf, type Hex, termsOf } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { getJob } from "@quorate/sdk/actions";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http } from "viem";
@@ -128,15 +127,6 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     );
   });
 
-  /** A client that loses one kind of RPC message. */
-  const lossyClient = (lose: { request?: string; reply?: string }): MarketClient =>
-    clientWithProxy(async (args, send) => {
-      if (args.method === lose.request) throw new TypeError("connection reset");
-      const reply = await send(args);
-      if (args.method === lose.reply) throw new TypeError("connection reset");
-      return reply;
-    });
-
   type Call = { readonly method: string; readonly params?: unknown };
 
   /** A client whose RPC calls go through an interceptor. */
@@ -171,62 +161,6 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
     return { relays, keyStore, jobId: job.jobId, selection, options };
   }
-
-  test("when the broadcast never arrived, the stored transaction is sent again", async (t) => {
-    const { relays, keyStore, jobId, selection, options } = await prepared(t);
-    const balance = await chain.balanceOf(chain.account(1).address);
-    const [trusted, rest] = options;
-    const lossy = requesterOf(chain, relays, trusted, {
-      ...rest,
-      client: lossyClient({ request: "eth_sendRawTransaction" }),
-    });
-    await assertCode(lossy.openJob(jobId, selection, { timeoutMs: 300 }), "TRANSACTION_UNKNOWN");
-    assert.equal((await getJob(chain.client(1), { jobId })).phase, "none");
-    const opened = await requesterOf(chain, relays, trusted, rest).openJob(jobId, selection);
-    const record = await keyStore.get(jobId);
-    assert.equal(opened.resumed, true);
-    assert.deepEqual(
-      record?.transactions.map(({ hash }) => hash),
-      [opened.hash],
-    );
-    assert.equal(balance - (await chain.balanceOf(chain.account(1).address)), opened.escrow);
-  });
-
-  test("when only the reply was lost, the receipt is found in the same call", async (t) => {
-    const { relays, jobId, selection, options } = await prepared(t);
-    const [trusted, rest] = options;
-    const lossy = requesterOf(chain, relays, trusted, {
-      ...rest,
-      client: lossyClient({ reply: "eth_sendRawTransaction" }),
-    });
-    const opened = await lossy.openJob(jobId, selection);
-    assert.equal(opened.resumed, false);
-    assert.equal((await getJob(chain.client(1), { jobId })).phase, "open");
-  });
-
-  test("when another transaction took the nonce, the stored one is dead and a new one is sent", async (t) => {
-    const { relays, keyStore, jobId, selection, options } = await prepared(t);
-    const [trusted, rest] = options;
-    const lossy = requesterOf(chain, relays, trusted, {
-      ...rest,
-      client: lossyClient({ request: "eth_sendRawTransaction" }),
-    });
-    await assertCode(lossy.openJob(jobId, selection, { timeoutMs: 300 }), "TRANSACTION_UNKNOWN");
-    const me = chain.account(1);
-    const wallet = chain.client(1).wallet;
-    const hash = await wallet?.sendTransaction({
-      account: me,
-      chain: chain.public.chain ?? null,
-      to: me.address,
-      value: 1n,
-    });
-    await chain.public.waitForTransactionReceipt({ hash: hash as Hex });
-    const balance = await chain.balanceOf(me.address);
-    const opened = await requesterOf(chain, relays, trusted, rest).openJob(jobId);
-    assert.equal(opened.resumed, false);
-    assert.equal((await keyStore.get(jobId))?.transactions.length, 2);
-    assert.equal(balance - (await chain.balanceOf(me.address)), opened.escrow);
-  });
 
   test("a deposit whose reply was lost is not paid twice", async (t) => {
     const { relays, jobId, selection, options } = await prepared(t);

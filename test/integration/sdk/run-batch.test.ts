@@ -373,25 +373,4 @@ describe("simultaneous runJob calls", { timeout: 600_000 }, () => {
     const { text } = await runJob(createJobClient({ ...client, keyStore: { ...client.keyStore, put } }), print(7));
     assert.deepEqual([text, await canceling], ["7\n", "JOB_ALREADY_PAID"]);
   });
-
-  it("pay once each after a crash that left their shared transaction in one record", async (t) => {
-    const { client, countOpened } = await setUp(t, 3, []);
-    const jobs = [1, 2].map((number) => ({ ...print(number), localRun: false }));
-    const crash = new AbortController();
-    let journaled = 0;
-    const put: typeof client.keyStore.put = async (record) => {
-      journaled += record.transactions.length;
-      if (journaled > 1) crash.abort();
-      crash.signal.throwIfAborted();
-      await client.keyStore.put(record);
-    };
-    const dying = createJobClient({ ...client, keyStore: { ...client.keyStore, put } });
-    await Promise.all(jobs.map((job) => assert.rejects(runJob(dying, job, { signal: crash.signal }))));
-
-    const unaware = (await client.keyStore.list()).find(({ transactions }) => transactions.length === 0);
-    await assert.rejects(cancelJob(client, unaware?.jobId ?? "0x"), { code: "JOB_PAYMENT_PENDING" });
-    const outputs = await Promise.all(jobs.map((job) => runJob(client, job)));
-    assert.deepEqual([outputs.map(({ text }) => text).join(""), await countOpened()], ["1\n2\n", 2]);
-    assert.equal((await client.keyStore.list()).length, 2);
-  });
 });

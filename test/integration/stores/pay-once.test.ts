@@ -1,9 +1,13 @@
 // One suite for every store. Each call gets a client of its own, so that only the store tells it what was paid.
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
+import type { MarketClient } from "@quorate/sdk";
 import {
+  cancelJob,
   createJobClient,
+  gatherOffers,
   getPeriod,
+  type JobClientOptions,
   openRequestedJob,
   type RunEvent,
   type RunOutput,
@@ -13,6 +17,7 @@ import {
   startRun,
 } from "@quorate/sdk/internal/jobs";
 import { assertCode } from "@quorate/testkit";
+import { createPublicClient, createWalletClient, custom, http } from "viem";
 import { type Chain, PRICE, smallPackage, startChain } from "../sdk/fixture.ts";
 import { abortAt, setUpMarket } from "../sdk/memory-market.ts";
 import type { Behavior } from "../sdk/serve-jobs.ts";
@@ -28,6 +33,23 @@ before(async () => {
 });
 after(() => chain.stop());
 
+/** A client whose broadcasts never arrive, or arrive without a reply. */
+function loseBroadcasts(lost: "request" | "reply"): MarketClient {
+  const { request: send } = http(chain.rpcUrl, { retryCount: 0 })({});
+  const request = async (call: { method: string }): Promise<unknown> => {
+    if (call.method !== "eth_sendRawTransaction") return send(call);
+    if (lost === "reply") await send(call);
+    throw new TypeError("connection reset");
+  };
+
+  const options = { chain: chain.public.chain, transport: custom({ request }, { retryCount: 0 }) };
+  return {
+    ...chain.domain,
+    public: createPublicClient({ ...options, pollingInterval: 50, cacheTime: 0 }),
+    wallet: createWalletClient({ ...options, account: chain.account(1) }),
+  };
+}
+
 for (const [name, createStore] of Object.entries(STORES)) {
   async function setUp(t: TestContext, behaviors: readonly Behavior[] = HONEST) {
     const { client, getPanels, ...market } = await setUpMarket(chain, t, behaviors);
@@ -35,7 +57,8 @@ for (const [name, createStore] of Object.entries(STORES)) {
     return {
       ...market,
       rawJobs,
-      connect: async () => createJobClient({ ...client, ...(await open()) }),
+      connect: async (changes: Partial<JobClientOptions> = {}) =>
+        createJobClient({ ...client, ...(await open()), ...changes }),
       countPaid: async () => (await getPanels()).length,
     };
   }
@@ -79,6 +102,56 @@ for (const [name, createStore] of Object.entries(STORES)) {
       for (const step of ["1 requested", "1 opened", "1 settled", "2 requested", "2 selected", "2 opened", "2 result"])
         assert.ok(seen.has(step), step);
       assert.deepEqual([output.text, await countPaid(), output.cost], [RIGHT, 2, await getSpent()]);
+    });
+
+    it("finishes a payment whose broadcast was lost, and signs another only once its nonce is gone", async (t) => {
+      const { connect, parameters, countPaid, getSpent } = await setUp(t);
+      const me = chain.account(1);
+      const useNonce = () => chain.client(1).wallet?.sendTransaction({ account: me, chain: null, to: me.address });
+
+      let cost = 0n;
+      for (const [lost, meanwhile, signed] of [
+        ["reply", undefined, ["open"]],
+        ["request", undefined, ["open"]],
+        ["request", useNonce, ["open", "open"]],
+      ] as const) {
+        const lossy = await connect({ client: loseBroadcasts(lost) });
+        const jobId = (await startRun(lossy, parameters)).attempts[0]?.jobId ?? assert.fail();
+        const { selection } = await gatherOffers(lossy, jobId);
+        const opening = lossy.requester.openJob(jobId, selection, { timeoutMs: lost === "reply" ? 30_000 : 300 });
+        await (lost === "reply" ? opening : assertCode(opening, "TRANSACTION_UNKNOWN"));
+        await meanwhile?.();
+
+        const client = await connect();
+        cost += (await resumeRun(client, jobId)).cost;
+        const { transactions = [] } = (await client.keyStore.get(jobId)) ?? {};
+        assert.deepEqual(
+          transactions.map(({ purpose }) => purpose),
+          signed,
+        );
+      }
+      assert.deepEqual([await countPaid(), await getSpent()], [3, cost]);
+    });
+
+    it("pays once for each job after a crash that left their shared transaction in one record", async (t) => {
+      const { connect, parameters, countPaid } = await setUp(t);
+      const calls = ["a", "b"].map((id) => ({ ...parameters, id, localRun: false }));
+      const [{ keyStore }, crash] = [await connect(), new AbortController()];
+      let journaled = 0;
+      const put: typeof keyStore.put = async (record) => {
+        journaled += record.transactions.length;
+        if (journaled > 1) crash.abort();
+        crash.signal.throwIfAborted();
+        await keyStore.put(record);
+      };
+      const dying = await connect({ keyStore: { ...keyStore, put } });
+      await Promise.all(calls.map((call) => assert.rejects(runJob(dying, call, { signal: crash.signal }))));
+
+      const client = await connect();
+      const unaware = (await keyStore.list()).find(({ transactions }) => transactions.length === 0);
+      await assertCode(cancelJob(client, unaware?.jobId ?? assert.fail()), "JOB_PAYMENT_PENDING");
+      for (const { text } of await Promise.all(calls.map((call) => runJob(client, call)))) assert.equal(text, RIGHT);
+      assert.deepEqual([await countPaid(), (await keyStore.list()).length], [2, 2]);
     });
 
     it("gives calls with one id one run, at once or later, and starts a new job after a finished one without", async (t) => {
