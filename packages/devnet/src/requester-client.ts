@@ -39,7 +39,7 @@ export async function connectJobClient(config: RequesterConfig): Promise<JobClie
       clock: systemClock,
       logger: silentLogger,
     }),
-    ...toJobStores(store),
+    ...toJobStores(store, { isCommandLine: true }),
     trustPolicy: parseTrustPolicy(trust),
     fromBlock: config.fromBlock,
     leastRelays: config.relays.length,

@@ -13,8 +13,8 @@ export {
   locateAccountFolder,
 } from "./client/store/account-folders.ts";
 export { openSendingStore } from "./client/store/account-journal.ts";
-export { type AccountStore, toJobStores, toQueryStores } from "./client/store/account-store.ts";
-export { type FolderAccess, getProtection, isFromCommandLine, openFolderStore } from "./client/store/folder-store.ts";
+export { type AccountStore, isFromCommandLine, toJobStores, toQueryStores } from "./client/store/account-store.ts";
+export { type FolderAccess, getProtection, openFolderStore } from "./client/store/folder-store.ts";
 export { isMoved } from "./client/store/moved-marker.ts";
 export { type RunRecord, readRunRecords } from "./client/store/run-records.ts";
 export { toStoreKey } from "./client/store/store-secrets.ts";

@@ -66,7 +66,7 @@ async function openMigrated(
 
 /** A batch or an origin may name another account's job, and a job that can't be unlocked never migrates. */
 function withOtherJobs(context: Context, own: AccountFolder, store: AccountStore): JobStores {
-  const { keyStore, runStore } = toJobStores(store);
+  const { keyStore, runStore } = toJobStores(store, { isCommandLine: true });
 
   const locate = (jobId: Hex): RequesterKeyStore => {
     const file = findJobFile(context.home, jobId, own);

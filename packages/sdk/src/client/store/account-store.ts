@@ -5,7 +5,7 @@ import { toCheckStore } from "../../queries/checks/check-store.ts";
 import type { LifecycleClient } from "../../queries/checks/types.ts";
 import { toQueryStore } from "../../queries/storage/file-query-store.ts";
 import type { RunStore } from "../../store/run-store.ts";
-import type { SealedRecords, SealOptions } from "../../store/sealed-records.ts";
+import type { Peeked, SealedRecords, SealOptions } from "../../store/sealed-records.ts";
 import { toSendingStore } from "./sending-store.ts";
 
 /** The sections that hold keys or identity documents. */
@@ -33,9 +33,24 @@ export function createAccountStore(
   };
 }
 
-/** What a job client takes of a store. */
-export function toJobStores({ jobs, runs }: AccountStore): Pick<JobClient, "keyStore" | "runStore"> {
-  return { keyStore: toKeyStore(jobs), runStore: runs };
+/** Whether the command line created a record. Those stay in the folder when the others move into a shared store. */
+export function isFromCommandLine(record: Peeked | undefined): boolean {
+  return record !== undefined && "open" in record && record.open.source === "cli";
+}
+
+/** What a job client takes of a store. Its list leaves out the other front end's jobs that it can't unlock. */
+export function toJobStores(
+  { jobs, runs }: AccountStore,
+  { isCommandLine = false }: { readonly isCommandLine?: boolean } = {},
+): Pick<JobClient, "keyStore" | "runStore"> {
+  const getIfListed: SealedRecords["get"] = (id) =>
+    jobs.get(id).catch(async (error: unknown) => {
+      if (isFromCommandLine(await jobs.peek(id)) === isCommandLine) throw error;
+      return undefined;
+    });
+
+  const { list } = toKeyStore({ ...jobs, get: getIfListed });
+  return { keyStore: { ...toKeyStore(jobs), list }, runStore: runs };
 }
 
 /** What a query client takes of a store. */

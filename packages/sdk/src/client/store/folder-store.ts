@@ -6,7 +6,7 @@ import { fileRunStore } from "../../store/file-run-store.ts";
 import { privateFiles } from "../../store/sealed-files.ts";
 import { type Peeked, type SealedRecords, type SealOptions, sealRecords } from "../../store/sealed-records.ts";
 import type { AccountFolder } from "./account-folders.ts";
-import { type AccountStore, createAccountStore } from "./account-store.ts";
+import { type AccountStore, createAccountStore, isFromCommandLine } from "./account-store.ts";
 import { requireNotMoved, untilMoved } from "./moved-marker.ts";
 
 /** What a record is encrypted with. `storageKey` is the command line's own key for an account at an external signer. */
@@ -35,11 +35,6 @@ export function getProtection(record: Peeked): Protection {
   if ("text" in record) return "none";
   if (record.kdf === "scrypt") return "passphrase";
   return record.open.secret === "storageKey" ? "storageKey" : "signature";
-}
-
-/** Whether the command line created a record. Those stay in the folder when the others move into a shared store. */
-export function isFromCommandLine(record: Peeked | undefined): boolean {
-  return record !== undefined && "open" in record && record.open.source === "cli";
 }
 
 function openRecords(

@@ -9,6 +9,7 @@ import { createWalletClient, custom } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
 import { fileRunStore } from "../../store/file-run-store.ts";
 import { locateAccountFolder } from "./account-folders.ts";
+import { toJobStores } from "./account-store.ts";
 import { type FolderAccess, openFolderStore } from "./folder-store.ts";
 import { markMoved } from "./moved-marker.ts";
 import { openStore } from "./open-store.ts";
@@ -120,6 +121,18 @@ test("a record keeps its secret, whoever updates it", async (t) => {
     await assertCode(signing.checks.get(id), "KEY_STORE_LOCKED");
     await assertCode(signing.checks.put(id, "other"), "KEY_STORE_LOCKED");
   }
+});
+
+test("a list of jobs skips what the other front end has locked, and never its own", async (t) => {
+  const { open, openAsCommand } = await setUp(t);
+  const command = openAsCommand("storageKey");
+  await command.jobs.put(ID, SECRET);
+  assert.deepEqual(await toJobStores(await open("private")).keyStore.list(), []);
+
+  await command.jobs.delete(ID);
+  await (await open("private", "horse")).jobs.put(ID, SECRET);
+  assert.deepEqual(await toJobStores(command, { isCommandLine: true }).keyStore.list(), []);
+  await assertCode(toJobStores(await open("private")).keyStore.list(), "KEY_STORE_LOCKED");
 });
 
 test("once a folder has moved into a store, the command line only goes on with its own records", async (t) => {

@@ -4,7 +4,8 @@ import type { WalletClient } from "viem";
 import type { MarketClient } from "../../chain/clients/market-client.ts";
 import { deriveRequesterSecrets } from "../../jobs/steps/storage/derive-job-keys.ts";
 import type { AccountFolder } from "./account-folders.ts";
-import { getProtection, isFromCommandLine, openFolderStore } from "./folder-store.ts";
+import { isFromCommandLine } from "./account-store.ts";
+import { getProtection, openFolderStore } from "./folder-store.ts";
 import { peekAll } from "./upgrade-folder.ts";
 
 /**
