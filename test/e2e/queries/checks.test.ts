@@ -43,8 +43,10 @@ let market: WebMarket & Partial<AsyncDisposable>;
 async function createLender(t: TestContext, given?: ConnectOptions["wallet"]) {
   const wallet = given ?? privateKeyToAccount(generatePrivateKey());
   const home = await temporaryFolder(t);
+  // A contract account has no signature that could encrypt its keys.
+  const passphrase = given && "correct horse";
   const open = (store?: ConnectOptions["store"]) =>
-    connect({ store, network: `${market.folder}/network.json`, wallet, home, onWarning: () => {} });
+    connect({ store, network: `${market.folder}/network.json`, wallet, home, passphrase, onWarning: () => {} });
   const quorate = await open();
   await market.fund(quorate.address, 10);
 
