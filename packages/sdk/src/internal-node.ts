@@ -10,11 +10,11 @@ export {
   type AccountFolder,
   getDefaultRoot,
   listAccountFolders,
-  locateAccountFolder,
 } from "./client/store/account-folders.ts";
 export { openSendingStore } from "./client/store/account-journal.ts";
 export { type AccountStore, isFromCommandLine, toJobStores, toQueryStores } from "./client/store/account-store.ts";
 export { type FolderAccess, getProtection, openFolderStore } from "./client/store/folder-store.ts";
+export { locateAccountFolder } from "./client/store/locate-folder.ts";
 export { isMoved } from "./client/store/moved-marker.ts";
 export { type RunRecord, readRunRecords } from "./client/store/run-records.ts";
 export { toStoreKey } from "./client/store/store-secrets.ts";

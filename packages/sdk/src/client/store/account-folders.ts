@@ -2,11 +2,8 @@
 import { readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { isLocalChain } from "@quorate/chain";
 import { FatalError, type MarketDomain } from "@quorate/core";
 import { type Address, getAddress } from "viem";
-import type { MarketClient } from "../../chain/clients/market-client.ts";
-import { read } from "../../chain/reading/read.ts";
 
 /** The folder of one market and account. */
 export type AccountFolder = MarketDomain & {
@@ -26,22 +23,6 @@ const ACCOUNT_NAME = /^0x[0-9a-f]{40}$/;
 /** Where a state folder keeps its account folders. */
 export function getDefaultRoot(home: string): string {
   return join(home, "sdk");
-}
-
-/** Finds where an account's folder belongs, whether or not it exists. */
-export async function locateAccountFolder(
-  root: string,
-  client: MarketClient,
-  { account, fromBlock }: { readonly account: Address; readonly fromBlock: number },
-): Promise<AccountFolder> {
-  const parts = [client.chainId, client.market.toLowerCase()];
-  // A restarted local chain has the same ID and addresses, but none of the earlier jobs.
-  if (isLocalChain(client.chainId)) {
-    const { hash } = await read(client.public.getBlock({ blockNumber: BigInt(fromBlock) }));
-    parts.push(hash.slice(2, 10));
-  }
-
-  return toFolder(root, parts.join("-"), account.toLowerCase());
 }
 
 /**
@@ -69,7 +50,8 @@ export function listAccountFolders(home: string): readonly AccountFolder[] {
   );
 }
 
-function toFolder(root: string, marketName: string, accountName: string): AccountFolder {
+/** The folder with these two names. */
+export function toFolder(root: string, marketName: string, accountName: string): AccountFolder {
   const [chainId, market] = marketName.split("-");
   const path = resolve(root, marketName, accountName);
   return {

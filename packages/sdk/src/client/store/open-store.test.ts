@@ -8,9 +8,9 @@ import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createWalletClient, custom } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
 import { fileRunStore } from "../../store/file-run-store.ts";
-import { locateAccountFolder } from "./account-folders.ts";
 import { toJobStores } from "./account-store.ts";
 import { type FolderAccess, openFolderStore } from "./folder-store.ts";
+import { locateAccountFolder } from "./locate-folder.ts";
 import { markMoved } from "./moved-marker.ts";
 import { openStore } from "./open-store.ts";
 
