@@ -50,8 +50,10 @@ const UNUSED_PATH =
 /** The libraries are ES modules, so their imports never resolve to these CommonJS builds or scripts for a CDN. */
 const UNUSED_BUILD =
   /node_modules[\\/](zod[\\/].*\.cjs|@hpke[\\/][^\\/]+[\\/]script|fflate[\\/]lib[\\/].*\.cjs|.*[\\/]dist[\\/]index\.min\.js)$/;
-/** The libraries' declarations don't lead to these. */
-const UNUSED_TYPES = /node_modules[\\/](@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
+/** The dependencies that the libraries' declarations lead to. No other one's declarations are copied. */
+const TYPED =
+  /^(@hpke\/.*|acorn|get-tsconfig|idb|jsonc-parser|multiformats|pg.*|.*quickjs-(emscripten-core|ffi-types)|zod)$/;
+const DECLARATION = /\.d\.[cm]?ts$/;
 /** Second copies of declarations, which an ES module's import doesn't resolve to. */
 const DUPLICATE_TYPES = /(get-tsconfig[\\/].*\.d\.cts|quickjs-emscripten-core[\\/].*\.d\.mts)$/;
 /** Only sucrase's command line and its `require` hook load these. */
@@ -129,9 +131,11 @@ function copyDependencies(target: string, names: readonly string[]): void {
         folders.add(findInstalled(name, folder));
   for (const folder of [...folders].filter((each) => !own.includes(each))) {
     const path = relative(root, folder).replace(/^packages[\\/]/, "");
+    const isTyped = TYPED.test(readManifest(folder).name);
     const filter = (file: string): boolean =>
       !UNUSED_FILE.test(basename(file)) &&
-      ![UNUSED_PATH, UNUSED_BUILD, UNUSED_TYPES, DUPLICATE_TYPES].some((unused) => unused.test(file));
+      (isTyped || !DECLARATION.test(file)) &&
+      ![UNUSED_PATH, UNUSED_BUILD, DUPLICATE_TYPES].some((unused) => unused.test(file));
     cpSync(folder, join(target, "packages", path), { recursive: true, filter });
   }
   removeModuleBuild(join(target, "packages", "node_modules", "sucrase"));
