@@ -57,7 +57,7 @@ test("the default settlement fee covers settling, and one provider's rate can't 
   assert.equal(suggestFee([greedy]), 23_000_000n);
   assert.equal(suggestFee([flat]), 65_000n);
   assert.equal(suggestFee([honest], { carrierFee: 0n }), 0n);
-  assert.equal(suggestFee([honest], {}, 72_000_000n), 1_150_000n, "the total has no room for it");
+  assert.equal(suggestFee([honest], {}, 72_000_000n), 1_850_000n, "three seats and a spare leave only this much");
 });
 
 test("a higher maximum price doesn't raise the settlement fee, with or without gas", () => {
