@@ -132,9 +132,9 @@ ${codes.map((code) => `  | "${code}"`).join("\n")};
 `;
 }
 
-/** The cause and remedy of each code on the page, as Markdown. */
+/** The cause and remedy of each code on the page, without the escapes that `table` adds again. */
 function readCatalog(page: string): ReadonlyMap<string, readonly [cause: string, remedy: string]> {
-  const rows = page.matchAll(/^\| `([A-Z0-9_]+)`[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm);
+  const rows = page.replaceAll("\\*", "*").matchAll(/^\| `([A-Z0-9_]+)`[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm);
   return new Map(Array.from(rows, ([, code = "", cause = "", remedy = ""]) => [code, [cause.trim(), remedy.trim()]]));
 }
 

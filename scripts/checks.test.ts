@@ -416,8 +416,8 @@ describe("TypeScript checks", () => {
 
   it("keep each code's cause and remedy, drop stale rows, and demand both for a new code", () => {
     const uses = ["KEPT", "NEW"].map((code) => ({ code, retryable: true }));
-    const page = renderPage(uses, "| `KEPT` | It broke. | Fix it. |\n| `STALE` | It broke. | Fix it. |");
-    assert.match(page, /^\| `KEPT` \(retryable\) \| It broke\. \| Fix it\. \|$/m);
+    const page = renderPage(uses, "| `KEPT` | It broke. | Fix *.ts. |\n| `STALE` | It broke. | Fix it. |");
+    assert.match(page, /^\| `KEPT` \(retryable\) \| It broke\. \| Fix \\\*\.ts\. \|$/m);
     assert.doesNotMatch(page, /STALE/);
     assert.deepEqual(findUnexplained(page), ["docs/reference/errors.md: write a cause and a remedy for NEW"]);
     assert.equal(renderPage(uses, page), page);
