@@ -135,6 +135,14 @@ test("a list of jobs skips what the other front end has locked, and never its ow
   await assertCode(toJobStores(await open("private")).keyStore.list(), "KEY_STORE_LOCKED");
 });
 
+test("an opened folder has the file at which 0.6.0 stops, and opens again", async (t) => {
+  const { folder, open } = await setUp(t);
+  await (await open("private")).queries.put(ID, SECRET);
+
+  assert.equal(JSON.parse(readFileSync(join(folder.path, "moved.json"), "utf8")).version, 2);
+  assert.equal(await (await open("private")).queries.get(ID), SECRET);
+});
+
 test("once a folder has moved into a store, the command line only goes on with its own records", async (t) => {
   const { folder, open, openAsCommand } = await setUp(t);
   const [connection, command] = [await open("private"), openAsCommand("storageKey")];
