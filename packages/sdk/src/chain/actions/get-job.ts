@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { checkOptions, FatalError, JobStatus, type Terms } from "@quorate/core/internal";
+import { checkOptions, FatalError, JobStatus, Outcome, type Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../clients/market-client.ts";
 import { read } from "../reading/read.ts";
@@ -85,4 +85,9 @@ export async function getJob(client: MarketClient, parameters: GetJobParameters)
     default:
       return phase satisfies never;
   }
+}
+
+/** Whether a job has settled without a result. */
+export function isFailedJob({ phase, outcome }: GetJobReturnType): boolean {
+  return phase === "inconclusive" || (phase === "accepted" && outcome !== Outcome.Ok);
 }

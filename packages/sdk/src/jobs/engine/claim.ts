@@ -1,6 +1,6 @@
-import { FatalError, Outcome, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
+import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
-import { getJob } from "../../chain/actions/get-job.ts";
+import { getJob, isFailedJob } from "../../chain/actions/get-job.ts";
 import type { Unlock } from "../../store/run-store.ts";
 import type { JobClient } from "../client.ts";
 import { isUnhashed } from "../find/call-hash.ts";
@@ -163,10 +163,7 @@ async function endIfFailed(client: JobClient, run: RunState, signal: AbortSignal
     await dropRequest(client, run, 0, status, signal);
   } else {
     if (status?.stage !== "settled") return false;
-
-    const { phase, outcome } = await getJob(client.client, { jobId: status.record.jobId });
-    const hasFailed = phase === "inconclusive" || (phase === "accepted" && outcome !== Outcome.Ok);
-    if (!hasFailed) return false;
+    if (!isFailedJob(await getJob(client.client, { jobId: status.record.jobId }))) return false;
   }
 
   await saveState(client.runStore, { ...run, finishedAt: client.clock.now() });

@@ -1,8 +1,8 @@
 // A tag is the upper half of a request's nonce. It lets any machine find the jobs that an account has opened for one
 // purpose. Copying it gains a stranger nothing, because only a request's own account can open it.
-import { isQuorateError, jobIdOf, Outcome } from "@quorate/core/internal";
+import { isQuorateError, jobIdOf } from "@quorate/core/internal";
 import { type Address, type Hex, isAddressEqual, numberToHex, type PublicClient } from "viem";
-import { getJob } from "../../../chain/actions/get-job.ts";
+import { getJob, isFailedJob } from "../../../chain/actions/get-job.ts";
 import { decodeJobLog, findOpenings, getOpeningTopics, type JobLog } from "../../../chain/actions/job-logs.ts";
 import type { MarketClient } from "../../../chain/clients/market-client.ts";
 import { findBlockByTime } from "../../../chain/reading/find-block-by-time.ts";
@@ -82,8 +82,7 @@ export async function findTaggedJobs(client: MarketClient, search: Search): Prom
     if (!isTagged || jobs.has(jobId) || jobIdOf(request, client) !== jobId) continue;
 
     // An endpoint that doesn't know the job yet shows it as never opened.
-    const { phase, outcome } = await getJob(client, { jobId });
-    const hasFailed = phase === "inconclusive" || (phase === "accepted" && outcome !== Outcome.Ok);
+    const hasFailed = isFailedJob(await getJob(client, { jobId }));
     // The contract forgets when a settled job was opened.
     const isOld = request.expiry < keptSince;
     if (!hasFailed) jobs.set(jobId, { jobId, tag: request.nonce >> 128n, isOld });
