@@ -1,5 +1,12 @@
 // How a backup's records, which anyone may have written, meet those that are here. No rule loses a key or a block.
-import { BATCH_PREFIX, EVIDENCE_PREFIX, parseSavedEvidence, parseState, RUN_PREFIX } from "@quorate/sdk/internal";
+import {
+  BATCH_PREFIX,
+  checkRunKey,
+  EVIDENCE_PREFIX,
+  parseSavedEvidence,
+  parseState,
+  RUN_PREFIX,
+} from "@quorate/sdk/internal";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/internal/queries";
 import { decodeJobRecord } from "@quorate/sdk/internal/steps";
 import { parseTrustPolicy } from "@quorate/sdk/steps";
@@ -29,8 +36,6 @@ export type Rule<T = string, Result = T> = {
 type SettingRule = Rule<never, unknown>;
 type Providers = readonly { readonly provider: string }[];
 type Policy = { readonly allow?: Providers; readonly deny?: Providers };
-
-const RUN_KEY = /^[a-z0-9][a-z0-9-]{0,159}$/;
 
 const address = z.string().refine((text) => isAddress(text));
 const hash = z.string().refine(isHash);
@@ -159,7 +164,6 @@ function findSettingRule(name: string): Rule {
 }
 
 function findRunRule(name: string): Rule {
-  if (!RUN_KEY.test(name)) return { isValid: () => false };
   if (name.startsWith(EVIDENCE_PREFIX)) return { isValid: parseSavedEvidence };
   if (!name.startsWith(RUN_PREFIX) && !name.startsWith(BATCH_PREFIX)) return { isValid: isJsonRecord };
   return { isValid: parseState, replace: (here, file) => (countSteps(file) > countSteps(here) ? file : here) };
@@ -184,7 +188,7 @@ const sectionRules: Readonly<Record<Exclude<Section, "settings" | "runs">, Rule>
     isValid: (text, name) => decodeSubjectState(text).stateId.toLowerCase() === name,
     replace: (_, file) => file,
   },
-  sending: { isValid: (text, name) => RUN_KEY.test(name) && isJsonRecord(text) },
+  sending: { isValid: isJsonRecord },
   drafts: { isValid: (text, name) => /^[a-z][a-z0-9/]{0,150}$/.test(name) && typeof decodeValue(text) === "object" },
 };
 
@@ -197,6 +201,7 @@ export function findRule(section: Section, name: string): Rule {
 /** Whether a record is what its name says. */
 export function isValidRecord(section: Section, name: string, text: unknown): text is string {
   try {
+    if (section === "runs" || section === "sending") checkRunKey(name);
     return typeof text === "string" && Boolean(findRule(section, name).isValid(text, name));
   } catch {
     return false;
