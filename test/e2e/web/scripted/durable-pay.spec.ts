@@ -4,7 +4,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
 import type { JobMarket } from "../support/local-market.ts";
 import { checkPage, savePicture } from "../support/looks.ts";
-import { AGREED, getPayButton, jobOfPage } from "../support/request-form.ts";
+import { AGREED, getPayButton, jobOfPage, waitForAllOffers } from "../support/request-form.ts";
 import type { Visitor } from "../support/visitor.ts";
 import { setWalletMode } from "../support/wallet.ts";
 import { expect, test, type Visit } from "./fixtures.ts";
@@ -107,6 +107,7 @@ test("a second tab shows the purchase, and pays only after a press of its own", 
   await expect(getPurchases(second)).toContainText("Not paid yet");
 
   await second.reload();
+  await waitForAllOffers(second);
   await expect(second.getByText("4 providers will see your data:")).toBeVisible();
   await expect(second.getByRole("button", { name: "Pay and start" })).toBeEnabled();
   await savePicture(second, "job-unpaid");

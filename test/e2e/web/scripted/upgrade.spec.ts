@@ -7,7 +7,7 @@ import { fillBatch } from "../support/batch-form.ts";
 import type { JobMarket } from "../support/local-market.ts";
 import { savePicture } from "../support/looks.ts";
 import { type ReleasedSite, startReleasedSite } from "../support/released-site.ts";
-import { AGREED, getPayButton, jobOfPage } from "../support/request-form.ts";
+import { AGREED, getPayButton, jobOfPage, waitForAllOffers } from "../support/request-form.ts";
 import type { Visitor } from "../support/visitor.ts";
 import { setWalletMode } from "../support/wallet.ts";
 import { test as base, expect, type Visit } from "./fixtures.ts";
@@ -71,6 +71,7 @@ test("an unpaid job is paid for by the new app alone, although the release's tab
   expect(await prompts()).not.toContain("eth_sendTransaction");
   await page.close();
 
+  await waitForAllOffers(next);
   await next.getByRole("button", { name: "Pay and start" }).click();
   await expect(next.getByText(AGREED).first()).toBeVisible();
   expect(await listPayments(market)).toStrictEqual([jobId]);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { expect, type Frame, type Locator, type Page } from "@playwright/test";
 import { type Hex, isHash } from "viem";
+import { organizations } from "../../../../packages/devnet/src/organizations.ts";
 
 /** The three cheapest organizations of the local market. */
 export const TRUSTED = ["Dune Data", "Ember Grid", "Aurora Compute"] as const;
@@ -83,4 +84,9 @@ export async function chooseOffers(page: Page | Frame, names: readonly string[] 
     await offers.getByText(name, { exact: true }).click();
     await expect(offers.getByRole("checkbox", { name })).toBeChecked();
   }
+}
+
+/** Waits for every founder's offer. Until then the panel can change, and Pay covers only the one that was shown. */
+export async function waitForAllOffers(page: Page): Promise<void> {
+  await expect(page.getByRole("list", { name: "Offers" }).getByRole("checkbox")).toHaveCount(organizations.length);
 }
