@@ -26,6 +26,8 @@ export type ErrorDetailsByCode = {
   JOB_PAYMENT_PENDING: OfJob;
   JOB_REPORTED: { readonly reasons?: string } | undefined;
   ORDER_FUNDS_MISSING: { readonly token: Hex; readonly balance: Amount; readonly required: Amount } | undefined;
+  /** Set for a birth date that nobody alive can have. */
+  PAPERS_INVALID: { readonly field?: "birthDate" } | undefined;
   PREVIEW_FAILED: { readonly cause?: string; readonly exitCode?: number } | undefined;
   PREVIEW_WRONG: { readonly cause: string };
   PRICE_TOO_HIGH: { readonly price: Amount; readonly allowed: Amount } | undefined;

@@ -118,6 +118,7 @@ export { completePackage, readSharedFile, shareFile } from "./packaging/shared-f
 export { isSpacedFileName } from "./packaging/spaced-names.ts";
 export { readTaskResults, type TaskResult } from "./packaging/task-results.ts";
 export { isAmount, MAX_AMOUNT, shareOf } from "./parsing/amounts.ts";
+export { checkBirthDate, isPossibleBirthDate } from "./parsing/birth-date.ts";
 export { canonicalJson, readJson } from "./parsing/canonical-json.ts";
 export { dayReadings, hasShortYear, localDay, readDay } from "./parsing/date-input.ts";
 export { endpointName, hideUrlKeys } from "./parsing/endpoint-name.ts";

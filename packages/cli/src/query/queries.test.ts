@@ -83,6 +83,13 @@ test("an identity document needs all three fields or none", async () => {
   await assertCode(() => parseIdentityDocument({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
 });
 
+test("refuses a birth date in the year 90", async () => {
+  await assertCode(
+    () => parseIdentityDocument({ name: "Ada", birthDate: "0090-05-17", document: "X-1" }),
+    "PAPERS_INVALID",
+  );
+});
+
 test("without the GPL packages, queries say what to install and everything else works", () => {
   const home = join(folder, "home");
   mkdirSync(join(home, "keys"), { recursive: true });

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError } from "@quorate/core";
+import { checkBirthDate, FatalError, isQuorateError } from "@quorate/core/internal";
 import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { StatementInput } from "@quorate/sdk/internal/queries";
 import type { Command } from "commander";
@@ -81,12 +81,15 @@ export function withIdentityOptions(command: Command): Command {
 /**
  * Parses the identity document options, or returns undefined if none is given.
  *
- * @throws FatalError `USAGE_PAPERS` if a field is missing.
+ * @throws FatalError `USAGE_PAPERS` if a field is missing, `PAPERS_INVALID` for an impossible birth date.
  */
 export function parseIdentityDocument({ name, birthDate, document }: IdentityOptions): IdentityDocument | undefined {
   if (name === undefined && birthDate === undefined && document === undefined) return undefined;
   if (name === undefined || birthDate === undefined || document === undefined) {
     throw new FatalError("USAGE_PAPERS", "ID details are a name, a birth date and a document number. Give all three.");
   }
-  return { name, birthDate: parseDay(birthDate, "--birth-date"), documentNumber: document };
+
+  const day = parseDay(birthDate, "--birth-date");
+  checkBirthDate(day, Date.now());
+  return { name, birthDate: day, documentNumber: document };
 }

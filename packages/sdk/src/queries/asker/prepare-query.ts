@@ -1,4 +1,4 @@
-import { FatalError, RetryableError, unixSeconds } from "@quorate/core/internal";
+import { checkBirthDate, FatalError, RetryableError, unixSeconds } from "@quorate/core/internal";
 import {
   attributeOf,
   type Circuit,
@@ -12,6 +12,7 @@ import {
   type IdentityDocument,
   keyHashOf,
   NOBODY,
+  normalizeIdentity,
   openIdentity,
   parseDatasetDefinition,
   parseStatement,
@@ -88,12 +89,14 @@ const MIN_KEY_LIFETIME_S = 60;
  *
  * @throws FatalError `DOMAIN_OTHER_MARKET`, `DATASET_UNKNOWN`, `DATASET_AMBIGUOUS`, `DATASET_MISMATCH`,
  *   `STATEMENT_NOT_OFFERED`, `STATEMENT_VACUOUS`, `STATEMENT_STALE`, `STATEMENT_INVALID`, `PRICE_TOO_HIGH`,
- *   `VERIFIER_UNKNOWN`, `QUESTION_KEY_INVALID`; RetryableError `DATASET_NOT_PUBLISHED`; the errors of
- *   `createDomainClient`.
+ *   `VERIFIER_UNKNOWN`, `QUESTION_KEY_INVALID`, `PAPERS_INVALID`; RetryableError `DATASET_NOT_PUBLISHED`; the errors
+ *   of `createDomainClient`.
  */
 export async function prepareQuery(context: AskerContext, parameters: PrepareQueryParameters): Promise<PreparedQuery> {
   const { client } = context;
   const { subjectKey, papers: document, cardPapers: sealed } = parameters;
+  if (document !== undefined) checkBirthDate(normalizeIdentity(document).birthDate, context.clock.now());
+
   const offered = await requireAnswerable(context, parameters);
   const { provider, dataset } = offered.listed;
 

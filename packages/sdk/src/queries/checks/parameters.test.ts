@@ -14,6 +14,7 @@ const valid = {
 for (const [title, change, code] of [
   ["no person", { identityDocument: undefined }, "INVALID_OPTIONS"],
   ["half an ID", { identityDocument: { name: "Alex Above" } }, "PAPERS_INVALID"],
+  ["a future birth date", { identityDocument: { ...testPeople.above, birthDate: "2990-01-01" } }, "PAPERS_INVALID"],
   ["no price limit", { maxPrice: undefined }, "INVALID_OPTIONS"],
   ["a price that isn't a number", { maxPrice: "abc" }, "QUERY_PARAMETERS_INVALID"],
   ["a misplaced date", { asOf: "2020-01-01" }, "INVALID_OPTIONS"],

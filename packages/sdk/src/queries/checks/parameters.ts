@@ -1,5 +1,14 @@
 // What the real calls and the mock have in common.
-import { addressSetting, canonicalJson, FatalError, hashSetting, urlSetting } from "@quorate/core/internal";
+import {
+  addressSetting,
+  type Clock,
+  canonicalJson,
+  checkBirthDate,
+  FatalError,
+  hashSetting,
+  systemClock,
+  urlSetting,
+} from "@quorate/core/internal";
 import { checkReturnAddress } from "@quorate/receipt-check/internal/links";
 import { personOf } from "@quorate/receipt-check/internal/questions";
 import { type Hex, sha256, stringToBytes } from "viem";
@@ -34,12 +43,13 @@ const finishSchema = callSchema.extend({ wait: z.boolean().optional() } satisfie
  *
  * @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID`
  */
-export function validateStart(parameters: StartCheckParameters, options: object): void {
+export function validateStart(parameters: StartCheckParameters, options: object, clock: Clock = systemClock): void {
   checkSchema("startCheck", startSchema, parameters, { second: callSchema });
   checkSchema("startCheck", callSchema, options, { first: startSchema });
 
   const { identityDocument, returnUrl, askerName } = parameters;
   personOf(identityDocument);
+  checkBirthDate(identityDocument.birthDate, clock.now());
   if (returnUrl !== undefined) checkReturnAddress(returnUrl, askerName);
 }
 

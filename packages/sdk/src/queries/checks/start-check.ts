@@ -30,7 +30,7 @@ export async function startCheck(
   parameters: StartCheckParameters,
   options: CallOptions = {},
 ): Promise<StartedCheck> {
-  validateStart(parameters, options);
+  validateStart(parameters, options, client.clock);
   const { id = crypto.randomUUID(), answerAs } = parameters;
   const { signal } = options;
   if (answerAs !== undefined && !isLocalChain(client.network.chainId)) {
