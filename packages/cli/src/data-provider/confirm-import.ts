@@ -55,7 +55,7 @@ export async function confirmImport(context: Context, reader: Reader, proposal: 
       })),
       notes: describeMapping(mapping),
       help: [`Roles: ${["reference", ...attributes].join(", ")}, name, +name, born, document, ignore`, ...HELP],
-      problem: await findProblem(reader, mapping),
+      problem: await findProblem(reader, mapping, counts),
     };
   };
 
@@ -65,14 +65,22 @@ export async function confirmImport(context: Context, reader: Reader, proposal: 
   return completeMapping(accepted, counts.columns);
 }
 
-async function findProblem({ inspect }: Reader, mapping: ImportMapping): Promise<string | undefined> {
-  const { needsMultiplier } = await loadDataProvider();
+async function findProblem(
+  { inspect }: Reader,
+  mapping: ImportMapping,
+  counts: ColumnCounts,
+): Promise<string | undefined> {
+  const { listAmountColumns, needsMultiplier } = await loadDataProvider();
   if (mapping.subject.column === "") return 'No column is the "reference", your number for each person. Choose one.';
 
   for (const record of mapping.records) {
     if (!("attribute" in record)) continue;
     const { attribute, value } = record;
-    if (value.column === "") return `No column is "${attribute}". Choose one.`;
+    if (value.column === "") {
+      const amounts = listAmountColumns(counts, mapping).map((column) => `"${column}"`);
+      const offer = amounts.length === 0 ? "" : ` Columns with amounts: ${amounts.join(", ")}.`;
+      return `No column is "${attribute}".${offer} Choose one.`;
+    }
 
     const isOpen =
       value.times === undefined && mapping.records.length === 1 && needsMultiplier(value.column, attribute);

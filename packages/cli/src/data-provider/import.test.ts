@@ -492,6 +492,15 @@ test("offers the columns with amounts if no heading is known, but never a first 
   await assert.rejects(propose("id,92000\n12,48000\n"), ({ message }: Error) => !message.includes("92000"));
 });
 
+test("the first import's screen offers the columns with amounts", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  createFakeTerminal(t);
+  writeFileSync(file, "Employee ID,Title,BasePay,TotalPay\n11,Clerk,92000,99000\n12,Driver,48000,52000\n");
+
+  await assert.rejects(take());
+  assert.match(printed.logged, /Columns with amounts: "BasePay", "TotalPay"\. Choose one/);
+});
+
 test("a heading or a cell can't start a line of an import's output", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
   const forged = '"x\nforged"';

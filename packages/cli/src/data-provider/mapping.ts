@@ -63,7 +63,7 @@ export async function propose(
   options: SourceOptions & ProposalOptions & { readonly attribute: string },
   isDraft: boolean = false,
 ): Promise<ImportMapping> {
-  const { listAmountColumns, presets, proposeMapping, readColumns } = await loadDataProvider();
+  const { countColumns, listAmountColumns, presets, proposeMapping, readColumns } = await loadDataProvider();
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
     throw new FatalError(
       "USAGE_FORMAT",
@@ -82,7 +82,7 @@ export async function propose(
   // The rows are only read if no name says which column has the attribute.
   const draft = proposeMapping(columns, { ...input, isDraft: true }).mapping;
   const isOpen = !isDraft && draft.records.some((record) => "value" in record && record.value.column === "");
-  const amounts = isOpen ? await listAmountColumns(source, draft) : undefined;
+  const amounts = isOpen ? listAmountColumns(await countColumns(source, draft), draft) : undefined;
 
   const { preset, mapping } = proposeMapping(columns, { ...input, isDraft, amounts });
   output.step(`recognized the column names (preset: ${preset})`);

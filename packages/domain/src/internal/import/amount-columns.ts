@@ -1,17 +1,10 @@
 import { isNumberCell } from "@quorate/tables/internal";
-import { countColumns } from "./count-columns.ts";
+import type { ColumnCounts } from "./count-columns.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { isKnownAs } from "./presets.ts";
-import type { ImportSource } from "./rows.ts";
 
-/**
- * Lists the columns whose cells could be a draft's amounts, whatever their headings.
- *
- * @throws FatalError `SOURCE_UNREADABLE`
- */
-export async function listAmountColumns(source: ImportSource, draft: ImportMapping): Promise<readonly string[]> {
-  const { columns } = await countColumns(source, draft);
-
+/** Lists the columns whose cells could be a draft's amounts, whatever their headings. */
+export function listAmountColumns({ columns }: ColumnCounts, draft: ImportMapping): readonly string[] {
   return columns.flatMap(({ name, values }) => {
     const filled = values.filter(({ value }) => value !== "");
     const hasNumbers = filled.filter(({ value }) => isNumberCell(value)).length > filled.length / 2;
