@@ -2,14 +2,35 @@ import {
   type AttributeDefinition,
   dateOf,
   describeValue,
+  encodeStatement,
   type IdentityDocument,
   type IdentityField,
   NOBODY,
 } from "@quorate/receipt-check/internal/questions";
-import { NO_END, type RecordData, valuesOf } from "./record.ts";
+import type { AnsweredQuestion } from "./internal/combine-answers.ts";
+import { getYearStart, NO_END, type RecordData, topicOf, valuesOf } from "./record.ts";
 
-/** Describes for the subject what changed between two records with the same start. Empty if nothing did. */
-export function recordChanges(before: RecordData, now: RecordData): readonly string[] {
+/** Whether an earlier question was about a record. */
+export function isAbout({ statement, validFrom }: AnsweredQuestion, record: RecordData): boolean {
+  return validFrom === record.validFrom && encodeStatement(statement).nullifierTopic === topicOf(record);
+}
+
+/**
+ * Describes for the subject what changed between two records with the same start. Empty if nothing did. A yearly
+ * renewal is no change: the budget may grow by one answer for each consent of an earlier year.
+ *
+ * @param time The current time in Unix seconds.
+ */
+export function recordChanges(
+  before: RecordData,
+  now: RecordData,
+  earlier: readonly AnsweredQuestion[],
+  time: number,
+): readonly string[] {
+  const yearStart = getYearStart(time);
+  const renewable = earlier.filter((question) => question.statement.asOf < yearStart && isAbout(question, now));
+  const isBudgetKept = before.budget <= now.budget && now.budget <= before.budget + renewable.length;
+
   const fields: readonly AttributeDefinition[] = now.kind === "attribute" ? [now.attribute] : now.scorecard.fields;
   const [old, values] = [valuesOf(before), valuesOf(now)];
   return [
@@ -21,7 +42,7 @@ export function recordChanges(before: RecordData, now: RecordData): readonly str
           ],
     ),
     ...(before.validUntil === now.validUntil ? [] : [endChange(before.validUntil, now.validUntil)]),
-    ...(before.budget === now.budget ? [] : [`it gives ${now.budget} answers instead of ${before.budget}`]),
+    ...(isBudgetKept ? [] : [`it gives ${now.budget} answers instead of ${before.budget}`]),
   ];
 }
 

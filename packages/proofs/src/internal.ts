@@ -97,6 +97,7 @@ export {
 export {
   type AttributeRecord,
   checkRecord,
+  getYearStart,
   NO_END,
   parseRecord,
   type RecordMeta,

@@ -22,12 +22,17 @@ export type RecordMeta = {
   readonly validFrom: number;
   /** The last valid second, in Unix time. */
   readonly validUntil: number;
-  /** Maximum number of answers, from 1 to 65,535. */
+  /** Maximum number of answers, from 1 to 65,535. Each yearly renewal adds the answers that were given. */
   readonly budget: number;
 };
 
 /** `validUntil` for an open-ended record, such as a current employee's salary. Payroll systems use the same date. */
 export const NO_END: number = Date.UTC(10_000, 0, 1) / 1_000 - 1;
+
+/** The first second of a time's year in UTC, which is when budgets renew. Both are in Unix seconds. */
+export function getYearStart(time: number): number {
+  return Date.UTC(new Date(time * 1_000).getUTCFullYear(), 0, 1) / 1_000;
+}
 
 /** One value of one subject. */
 export type AttributeRecord = RecordMeta & {

@@ -62,6 +62,30 @@ const aboutIncome = (coefficient: string, atLeast: string): Statement => ({
 const codes = (parameters: ReviewParameters): readonly string[] =>
   reviewConsent(parameters).warnings.map(({ code }) => code);
 
+describe("a renewed budget", () => {
+  const lastYear = { asOf: NOW - 365 * 86_400 };
+  const review = (acceptedBudget: number, earlier: readonly AnsweredQuestion[]): readonly string[] => {
+    const stored = [buildIncomeRecord("120000", { budget: acceptedBudget })];
+    return codes({ ...fits, record: { ...fits.record, stored }, earlier });
+  };
+  const old = asked({ ...AT_LEAST, ...lastYear });
+
+  test("may grow by one answer for each consent of an earlier year", () => {
+    assert.deepEqual(review(2, old), ["TELLS_NOTHING_NEW"]);
+  });
+
+  for (const [name, acceptedBudget, earlier] of [
+    ["grows by more", 1, old],
+    ["grows in the consent's own year", 2, asked(AT_LEAST)],
+    ["grows for a consent about another record", 2, old.map((question) => ({ ...question, validFrom: 1 }))],
+    ["shrinks", 4, old],
+  ] as const) {
+    test(`is a change if it ${name}`, () => {
+      assert.throws(() => review(acceptedBudget, earlier), { code: "CONSENT_REFUSED_RECORD_CHANGED" });
+    });
+  }
+});
+
 describe("a review", () => {
   test("explains what is asked, by whom, and what it reveals", () => {
     const { words, answer, warnings } = reviewConsent(request({ askerName: "First Bank" }));

@@ -26,7 +26,6 @@ import {
   NONCE_BITS,
   parseWith,
   SECRET_BITS,
-  type Statement,
   schemaOf,
   statementSchema,
   toJson,
@@ -34,7 +33,7 @@ import {
 } from "@quorate/receipt-check/internal/questions";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
-import { recordChanges } from "./changes.ts";
+import { isAbout, recordChanges } from "./changes.ts";
 import type { Consent } from "./consent.ts";
 import { checkProvable } from "./inputs.ts";
 import { type AnsweredQuestion, combineAnswers, type Knowledge, type Revealed } from "./internal/combine-answers.ts";
@@ -242,7 +241,7 @@ export function reviewConsent(parameters: ReviewParameters): DetailedConsentRevi
   const leaf = checkRecord(parameters);
   const query = queryOfQuestion(request);
 
-  const sameRecord = earlier.filter((question) => isAbout(question.statement, record, question.validFrom));
+  const sameRecord = earlier.filter((question) => isAbout(question, record));
   const knowledge = combineAnswers(statement, { record, stored: own.stored, earlier });
   const answer = evaluateStatement(statement, valuesOf(record));
   const review: DetailedConsentReview = {
@@ -332,7 +331,7 @@ function checkContext({ request, subject, chainFacts, knownVerifiers, domain, no
 }
 
 /** Checks the subject's record against the stored copies and the Merkle root. */
-function checkRecord({ request, subject, record: own }: ReviewParameters): bigint {
+function checkRecord({ request, subject, record: own, earlier, now }: ReviewParameters): bigint {
   const { record, person, path, nk, stored } = own;
   if (person !== request.person) refuse("PERSON", "its ID details don't match your record");
   if (nk !== undefined && nk !== subject.nk) {
@@ -340,7 +339,7 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
   }
 
   const before = stored.find((kept) => topicOf(kept) === topicOf(record) && kept.validFrom === record.validFrom);
-  const changes = before === undefined ? [] : recordChanges(before, record);
+  const changes = before === undefined ? [] : recordChanges(before, record, earlier, now);
   if (changes.length > 0) {
     refuse(
       "RECORD_CHANGED",
@@ -429,10 +428,6 @@ function describeRecord(record: RecordData): string {
     `${values}; from ${dateOf(record.validFrom)} ${end}, for ${record.budget} ` +
     `${record.budget === 1 ? "answer" : "answers"}.`
   );
-}
-
-function isAbout(statement: Statement, record: RecordData, validFrom: number): boolean {
-  return validFrom === record.validFrom && encodeStatement(statement).nullifierTopic === topicOf(record);
 }
 
 /** Runs a check, and turns its error into the cause of a refusal. */

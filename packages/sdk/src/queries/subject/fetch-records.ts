@@ -1,3 +1,4 @@
+import { unixSeconds } from "@quorate/core/internal";
 import {
   describeIdentityChanges,
   type IdentityDocument,
@@ -18,6 +19,7 @@ import {
   type OwnRecordView,
   requirePerson,
   resolveRecord,
+  toEarlierConsent,
   toSeenRecord,
 } from "./own-records.ts";
 import { type SubjectContext, unexpected, unknownKey, withPerson } from "./subject-context.ts";
@@ -87,13 +89,16 @@ async function viewRecords(context: SubjectContext): Promise<{
   readonly views: readonly OwnRecordView[];
   readonly identityChange: IdentityChange | undefined;
 }> {
-  const { client, channel, subject } = context;
+  const { client, channel, subject, clock } = context;
   const { dataset, definition } = await channel.dataset();
   const { state, root, records, identityChange } = await fetchRecords(context);
 
   const person = identityChange?.person ?? requirePerson(state, dataset);
   const isPublished = root !== 0n && (await readRoot(client, { dataset, root })).publishedAt > 0;
   const owner = { subjectId: subjectIdOf(subject.publicKey, person), nk: subject.nk };
+  const earlier = state.consents
+    .filter((given) => given.dataset === dataset)
+    .map((given) => toEarlierConsent(given, state, definition));
 
   const views = records.map(({ shown, record }): OwnRecordView => {
     const leaf = leafOf(record, owner);
@@ -103,7 +108,7 @@ async function viewRecords(context: SubjectContext): Promise<{
     const before = seen === undefined ? undefined : fromSeenRecord(seen, definition);
     const changes = [
       ...(identityChange?.changes ?? []),
-      ...(before === undefined ? [] : recordChanges(before, record)),
+      ...(before === undefined ? [] : recordChanges(before, record, earlier, unixSeconds(clock))),
     ];
 
     const view = { name: shown.name, record, used: shown.used, leaf, ...(inTree ? { root } : {}) };
