@@ -85,6 +85,7 @@ const definition: DatasetDefinition = {
   scorecards: [credit],
 };
 const papers: IdentityDocument = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X 123-456" };
+const married: IdentityDocument = { ...papers, name: "Ada Model", documentNumber: "Z 7" };
 const PRICE = 2_000_000n;
 const BOND = 5_000_000n;
 
@@ -101,6 +102,8 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
   let subject: SubjectClient;
   let url = "";
   const verifiers: { "sealed-answer": Hex[]; scorecard: Hex[] } = { "sealed-answer": [], scorecard: [] };
+  let skippedMs = 0;
+  const clock = { now: (): number => Date.now() + skippedMs };
   const client = (index: number): MarketClient => ({ ...chain.client(index), market });
 
   async function deploy(artifact: { abi: unknown; bytecode: Hex }, args: readonly unknown[] = []): Promise<Address> {
@@ -240,9 +243,15 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
       provider,
       providerUrl: url,
       store: memorySubjectStore(),
+      clock,
       verifiers,
       // The agent's URL changes on each start, but the trusted provider doesn't.
-      fetch: (input, init) => fetch(String(input).replace(/^http:\/\/[^/]+/, url), init),
+      async fetch(input, init) {
+        const { body, status, headers } = await fetch(String(input).replace(/^http:\/\/[^/]+/, url), init);
+        // The client takes its time from this header, which doesn't follow the test's clock.
+        const date = new Date(clock.now()).toUTCString();
+        return new Response(body, { status, headers: { ...Object.fromEntries(headers), date } });
+      },
     });
     await subject.enrol({ code, papers: { ...papers, name: "SAMPLE, Ada Maria" } });
     await until(async () => (await subject.records()).every(({ state }) => state === "published"), {
@@ -262,7 +271,7 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
     statement: Statement,
     seen: IdentityDocument = papers,
   ): Promise<{ asker: ReturnType<typeof createAsker>; queryId: Hex }> {
-    const asker = createAsker({ client: client(1), store: memoryQueryStore(), verifiers, pollIntervalMs: 100 });
+    const asker = createAsker({ client: client(1), store: memoryQueryStore(), verifiers, clock, pollIntervalMs: 100 });
     const { queryId, consentRequest } = await asker.prepare({
       providerUrl: url,
       statement,
@@ -277,9 +286,9 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
   }
   const freeOf = async (index: number): Promise<bigint> =>
     (await getAccount(client(index), { token: chain.token, account: chain.account(index).address })).free;
-  const now = (): number => Math.floor(Date.now() / 1_000);
+  const now = (): number => Math.floor(clock.now() / 1_000);
 
-  it("serves one subject through a crash, a new passport and a correction", async (t) => {
+  it("serves one subject through a crash, a new passport, a correction and a new year", async (t) => {
     await step(
       t,
       "killed with its proof on the disk, it answers at the next start: once, paid, verifiable, and nothing stays",
@@ -426,7 +435,6 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
           "the subject's client says that the record of this period is not what it was",
         );
 
-        const married = { ...papers, name: "Ada Model", documentNumber: "Z 7" };
         writeFileSync(path, "employee,income,from,until\nE1-b,100000,2020-01-01,2099-12-31\n");
         const { code: newCode } = await registerSubject({ dataDir, account, reference: "E1-b", papers: married });
         await importRecords({
@@ -436,7 +444,7 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
           mapping: {
             version: 1,
             subject: { column: "employee" },
-            records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
+            records: [{ attribute: "yearly income", value: { column: "income" }, ...period, budget: 1 }],
           },
         });
         const before = subject.publicKey;
@@ -446,6 +454,42 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
           record.kind === "attribute" ? [record.value] : [],
         );
         assert.deepEqual(incomes, [10_000_000n, 9_900_000n], "and sees the records of both");
+        await agent.stop();
+      },
+    );
+
+    await step(
+      t,
+      "in the next year, the contract takes another answer from a record whose budget was spent",
+      async () => {
+        const agent = await start();
+        const answer = async (budget: number): Promise<boolean | undefined> => {
+          await until(
+            async () => {
+              const [newest] = await subject.records();
+              return newest?.state === "published" && newest.record.budget === budget;
+            },
+            { timeoutMs: 60_000, everyMs: 300, what: `the root with a budget of ${budget}` },
+          );
+          const statement = { kind: "attribute", attribute: income, relation: "at-least", value: "100000" } as const;
+          const { asker, queryId } = await asked({ ...statement, asOf: now() }, married);
+          await asker.wait(queryId, { signal: AbortSignal.timeout(120_000) });
+          await until(async () => (await subject.audit())[0]?.outcome === "answered", {
+            timeoutMs: 30_000,
+            everyMs: 200,
+          });
+          return (await asker.answer(queryId)).answer;
+        };
+        assert.equal(await answer(1), true);
+        await assertCode(answer(1), "CANNOT_ANSWER");
+
+        const yearS = 366 * 86_400;
+        await chain.test.increaseTime({ seconds: yearS });
+        await chain.test.mine({ blocks: 1 });
+        skippedMs = yearS * 1_000;
+        // The agent refuses messages from its future, until it has seen a block of the new year.
+        await until(() => subject.audit().then(Boolean, () => false), { timeoutMs: 30_000, everyMs: 200 });
+        assert.equal(await answer(2), true);
         await agent.stop();
       },
     );

@@ -49,6 +49,7 @@ import type { AnswerStep, ProverPort } from "./serving/answer-context.ts";
 import { type Answerer, createAnswerer } from "./serving/answerer.ts";
 import type { QuoteSigner } from "./serving/quote-context.ts";
 import { createQuoteService, type QuoteService } from "./serving/quote-service.ts";
+import { createRenewal, type Renewal } from "./serving/renewal.ts";
 import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
 import { listSeveralRecords } from "./several-records.ts";
 import { createCareers } from "./storage/careers.ts";
@@ -67,7 +68,7 @@ import { createUses } from "./storage/uses.ts";
 const VERSION = "0.6.0";
 /** How often open questions are checked while nothing happens. */
 const STEP_INTERVAL_MS = 500;
-/** How often roots and consents are checked for being due. */
+/** How often roots, consents and renewals are checked for being due. */
 const TICK_MS = 1_000;
 /** How often the datasets' on-chain state is refreshed. */
 const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
@@ -199,6 +200,7 @@ export type InternalDomain = Domain & {
   readonly consent: ConsentContext | undefined;
   /** Like `publishDue`, but requests are served while it builds the trees. */
   publishInSlices(signal: AbortSignal): Promise<void>;
+  readonly renewBudgets: Renewal;
 };
 
 /**
@@ -213,6 +215,7 @@ export function createDomain(ports: DomainPorts): InternalDomain {
 class DomainAgent implements InternalDomain {
   readonly datasets: readonly Dataset[];
   readonly consent: ConsentContext | undefined;
+  readonly renewBudgets: Renewal;
   readonly #ports: DomainPorts;
   readonly #subjects: Subjects;
   readonly #history: History;
@@ -306,6 +309,7 @@ class DomainAgent implements InternalDomain {
       onStep,
     });
     this.#subjectService = createSubjectService({ ...desks, maxRecordAgeS: config.maxRecordAgeS });
+    this.renewBudgets = createRenewal({ ...shared, keyLifeS: config.keyLifeS });
     this.consent = ports.mailbox && {
       ...desks,
       config,
@@ -514,6 +518,7 @@ class DomainAgent implements InternalDomain {
       outbox.run(signal),
       this.#every(config.chain === undefined ? DATASETS_MS.local : DATASETS_MS.real, () => this.refresh(), signal),
       this.#every(CLEANUP_MS, () => this.collect(), signal),
+      this.#every(TICK_MS, () => this.renewBudgets(signal), signal),
       this.#every(
         config.publish.everyS === 0 ? STEP_INTERVAL_MS : TICK_MS,
         () => this.#publishOnSchedule(signal),

@@ -94,6 +94,7 @@ export const verifier: Address = testAddress(77);
 const token: Address = testAddress(88);
 const account: KeyAccount = keyAccountFrom(testHash(0xd0));
 export const asker: PrivateKeyAccount = privateKeyToAccount(testHash(0xa5));
+export const otherAsker: PrivateKeyAccount = privateKeyToAccount(testHash(0xa6));
 const identity: Identity = { ...testDomain, provider: account.address };
 
 /** Formats a date for the mapping. */
@@ -244,13 +245,13 @@ export class World implements Disposable {
         },
       },
       reader: this.market.reader(
-        new Map([
-          [
-            asker.address,
+        new Map(
+          [asker, otherAsker].map(({ address }) => [
+            address,
             async (hash: Hex, signature: Hex) =>
-              (await recoverAddress({ hash, signature }).catch(() => undefined)) === asker.address,
-          ],
-        ]),
+              (await recoverAddress({ hash, signature }).catch(() => undefined)) === address,
+          ]),
+        ),
       ),
       isLeaving: this.#options.isLeaving,
       outbox: this.outbox as never,
@@ -371,14 +372,15 @@ export class World implements Disposable {
 
   /** A question that is ready to be sent, with the subject's consent in it. */
   async prepare(changes: PrepareChanges = {}): Promise<Prepared> {
-    const { key } = await this.domain.key({ dataset: this.dataset, asker: asker.address }, "test");
+    const from = changes.asker ?? asker;
+    const { key } = await this.domain.key({ dataset: this.dataset, asker: from.address }, "test");
     const subject = changes.subject ?? this.subject;
     const shown = changes.leaf === undefined ? await this.records() : undefined;
     const record = shown?.records.find(({ path }) => path !== undefined);
     const leaf = changes.leaf ?? record?.leaf ?? 1n;
     const question = {
       ...identity,
-      asker: asker.address,
+      asker: from.address,
       verifier: changes.verifier ?? verifier,
       nonce: generateNonce(),
       subjectKey: subject.publicKey,
@@ -395,7 +397,7 @@ export class World implements Disposable {
       notAfter: changes.notAfter ?? this.now() + 3_600,
       signature: subject.sign(consentMessage(signed, leaf)),
     };
-    const context = this.contextOf(asker.address);
+    const context = this.contextOf(from.address);
     const content = {
       root: changes.root ?? shown?.root ?? 1n,
       verifier: question.verifier,
@@ -408,25 +410,28 @@ export class World implements Disposable {
       consent: await sealConsent(consent, key.encryptionKey, context),
     };
     const sealed = await sealQuestion(content, key.encryptionKey, context);
-    const message = await this.sign({ encryptionKey: key.encryptionKey, sealed });
+    const message = await this.sign({ encryptionKey: key.encryptionKey, sealed }, from);
     return { message, query, k: question.k, leaf };
   }
 
-  async sign({ encryptionKey, sealed }: { encryptionKey: Hex; sealed: string }): Promise<QuestionMessage> {
+  async sign(
+    { encryptionKey, sealed }: { encryptionKey: Hex; sealed: string },
+    from: PrivateKeyAccount = asker,
+  ): Promise<QuestionMessage> {
     const dataset = this.dataset;
     const signed: SealedQuestion = {
-      asker: asker.address,
+      asker: from.address,
       dataset,
       encryptionKey,
       sealedHash: keccak256(Buffer.from(sealed, "base64")),
     };
-    const signature = await asker.signTypedData({
+    const signature = await from.signTypedData({
       domain: typedDomain(testDomain),
       types: sealedQuestionTypes,
       primaryType: "SealedQuestion",
       message: signed,
     });
-    return { encryptionKey, dataset, asker: asker.address, sealed, signature };
+    return { encryptionKey, dataset, asker: from.address, sealed, signature };
   }
 
   async quote(changes: PrepareChanges = {}): Promise<Prepared & SignedQuote> {
@@ -450,6 +455,7 @@ export class World implements Disposable {
 
 /** Overrides of a valid question. */
 export type PrepareChanges = {
+  readonly asker?: PrivateKeyAccount;
   readonly statement?: Statement;
   readonly subject?: Subject;
   readonly person?: bigint;

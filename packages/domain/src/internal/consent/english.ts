@@ -100,7 +100,7 @@ export const english: Words = {
     ],
     budgetSpent: [
       "Your record has reached its answer limit",
-      "The limit makes it harder to guess your numbers. Contact us if you need more answers.",
+      "The limit makes it harder to guess your numbers. It renews in early January. Contact us if you can't wait.",
     ],
   },
   endings: {

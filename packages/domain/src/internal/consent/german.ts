@@ -104,7 +104,7 @@ export const german: Words = {
     ],
     budgetSpent: [
       "Ihr Eintrag hat sein Antwortlimit erreicht",
-      "Das Limit erschwert es, Ihre Werte zu erraten. Wenden Sie sich an uns, wenn Sie mehr Antworten brauchen.",
+      "Das Limit erschwert es, Ihre Werte zu erraten. Es wird Anfang Januar erneuert. Wenden Sie sich an uns, wenn Sie nicht warten können.",
     ],
   },
   endings: {

@@ -15,7 +15,6 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
     const result = await reviewLink({ ...visit, ...changes }, asked, signedIn);
     return typeof result === "string" ? result : "shown";
   };
-  const withUses = (count: number) => ({ uses: { ...visit.uses, count: () => count } });
   const about = (change: object) => ({
     ...link,
     request: { ...link.request, statement: { ...link.request.statement, ...change } },
@@ -28,8 +27,7 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
   const doubt = { source: "a", number: "1", kind: "invalid", isTheirs: true } as const;
   const twoJobs = [createJob("a/1"), createJob("b/1", { since: 1 })];
 
-  assert.equal(await review(subject, withUses(2)), "shown");
-  assert.equal(await review(subject, withUses(3)), "budgetSpent");
+  assert.equal(await review(subject), "shown");
   assert.equal(await review(undefined), "unknownLogin");
   assert.equal(await review({ ...subject, person: NOBODY }), "noIdentity");
   assert.equal(await review({ ...subject, id: subject.id + 1 }), "noRecord");
@@ -43,6 +41,12 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
   const oneThreshold = { config: { ...visit.config, thresholdsPerAsker: 1 } };
   assert.equal(await review(subject, oneThreshold), "shown");
   assert.equal(await review(subject, oneThreshold, about({ value: "51000" })), "thresholdLimit");
+
+  const { topic, validFrom } = visit.records.of(subject.id, link.dataset.id)[0]?.body ?? assert.fail();
+  for (const [i, outcome] of ["shown", "shown", "budgetSpent"].entries()) {
+    visit.uses.spend(visit.uses.getLane(subject.id, topic, validFrom), i);
+    assert.equal(await review(subject), outcome);
+  }
 });
 
 test("another reference opens a record only if it's part of its sum", async (t) => {

@@ -89,12 +89,12 @@ export async function reviewLink(
   if (!isDeepStrictEqual(stored, findOnlyRecord(context, dataset, signedIn, statement)))
     return await reviewLink(context, link, subjects.byId(signedIn.id));
 
-  const { topic, validFrom, budget } = stored.body;
-  if (uses.count(uses.getLane(subject.id, topic, validFrom)) >= budget) return "budgetSpent";
+  if (uses.isSpent(subject.id, stored.body)) return "budgetSpent";
+  if (!uses.allows(subject.id, stored.body, asker, statement)) return "thresholdLimit";
   if (!history.allows(subject, asker, statement, config.thresholdsPerAsker)) return "thresholdLimit";
 
   const key = hostedKeys.enroll(subject);
-  const record = toRecordData(dataset.definition, stored.body);
+  const record = toRecordData(dataset.definition, uses.withRenewals(subject.id, stored.body));
   const leaf = leafOf(record, key);
   const answer = evaluateStatement(statement, valuesOf(record));
   const knowledge = combineAnswers(statement, { record, stored: [], earlier: history.list(subject) });

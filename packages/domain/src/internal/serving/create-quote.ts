@@ -59,10 +59,15 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
   if (expiry < now + MIN_QUOTE_LIFETIME_S)
     throw refusal("TOO_LATE", "The root or the consent expires before anyone could use the quote.");
 
-  const data = toRecordData(dataset.definition, record.body);
-  const { topic, validFrom, budget } = record.body;
+  const body = uses.withRenewals(subject.id, record.body);
+  const data = toRecordData(dataset.definition, body);
+  const { topic, validFrom, budget } = body;
   const lane = uses.getLane(subject.id, topic, validFrom);
   const use = await findUnusedUse(ports, { lane, budget, nk: keys.nk, topic, validFrom });
+  // Only now are the answers known that a restored backup lacks.
+  if (!uses.allows(subject.id, record.body, message.asker, statement))
+    throw refusal("THRESHOLD_LIMIT", "The asker has had as many different questions as this record's budget.");
+
   const path = askable.tree.path(record.slot);
 
   // This throws if no proof exists.
@@ -185,5 +190,5 @@ async function findUnusedUse(ports: QuoteContext, budget: Budget): Promise<Use> 
     looked += 1;
     if (looked === MAX_NULLIFIER_LOOKUPS) break;
   }
-  throw refusal("BUDGET_SPENT", "All of this record's answers are used or promised.");
+  throw refusal("BUDGET_SPENT", "All of this record's answers for this year are used or promised.");
 }

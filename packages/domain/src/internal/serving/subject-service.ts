@@ -157,7 +157,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       ...(root === undefined ? {} : { root }),
       records: shown.map((record) => {
         const data = toRecordData(dataset.definition, record.body);
-        const { topic, values, validFrom, validUntil, budget } = record.body;
+        const { topic, values, validFrom, validUntil, budget } = uses.withRenewals(subject.id, record.body);
         const path = getPath(record);
         return {
           kind: data.kind,

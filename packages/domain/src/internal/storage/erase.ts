@@ -15,6 +15,7 @@ const ERASURES = [
   "UPDATE record SET body = x'', leaf = '0', confirmed_at = NULL, valid_until = NULL WHERE subject_id = ?",
   // Whoever can derive the hosted key could test guesses of the value against a leaf.
   "UPDATE audit SET leaf = '0' WHERE subject_id = ?",
+  "UPDATE question SET threshold = x'' WHERE id IN (SELECT question_id FROM audit WHERE subject_id = ?)",
   "DELETE FROM consent_log WHERE subject_id = ?",
   "DELETE FROM view_log WHERE subject_id = ?",
   "DELETE FROM career WHERE subject_id = ?",

@@ -6,6 +6,7 @@ import { decodeState, encodeState } from "@quorate/service/internal";
 import type { ConsentContent } from "@quorate/wire/internal";
 import { zeroAddress } from "viem";
 import type { State } from "./state.ts";
+import { getThresholdTag } from "./thresholds.ts";
 import { createUses, type Use, type Uses } from "./uses.ts";
 
 /**
@@ -188,7 +189,8 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
 
   const insert = db.prepare(
     `INSERT INTO question (id, quote_id, query, encryption_key, sealed_hash, dataset_id, asker, verifier, quote, signature,
-     expiry, token, bond, status, key, body) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 'quoted', ?, ?)`,
+     expiry, token, bond, status, key, body, threshold)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 'quoted', ?, ?, ?)`,
   );
 
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM question");
@@ -302,6 +304,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
           quote.bond.toString(),
           vault.seal(`question-key/${id}`, key),
           vault.seal(`question/${id}`, body, key),
+          getThresholdTag(vault, body.subjectId, quote.asker, body.statement),
         );
 
         uses.reserve(id, body.lane, use);

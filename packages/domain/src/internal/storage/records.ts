@@ -13,6 +13,7 @@ import {
 import type { Dataset } from "../context.ts";
 import type { State } from "./state.ts";
 import type { StoredSubject, SubjectKeys } from "./subjects.ts";
+import { createUses } from "./uses.ts";
 
 /** A record as stored. Its definition comes from its dataset. */
 export type RecordBody = RecordMeta & {
@@ -62,6 +63,8 @@ export type Records = {
   replace(dataset: Dataset, subject: StoredSubject, wanted: readonly WantedRecord[], isDerived: boolean): void;
   /** Recomputes a subject's leaves after their keys changed. */
   rekey(datasets: readonly Dataset[], subject: StoredSubject): void;
+  /** Recomputes the leaf of a record or a copy after its budget was renewed. */
+  rehash(dataset: Dataset, record: StoredRecord, keys: SubjectKeys | undefined): void;
   /** Deletes removed records whose leaves have left the tree, a few thousand at a time. */
   dropRemoved(): void;
   count(datasetId: number): number;
@@ -87,15 +90,6 @@ export function toRecordData(definition: DatasetDefinition, body: RecordBody): R
 export function toStoredBody(record: RecordData): RecordBody {
   const { validFrom, validUntil, budget } = record;
   return { topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
-}
-
-/** Computes a record's leaf. There is none until the subject has keys. */
-function computeLeaf(
-  definition: DatasetDefinition,
-  body: RecordBody,
-  keys: SubjectKeys | undefined,
-): bigint | undefined {
-  return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
 }
 
 /** The leaf of an empty slot. */
@@ -160,6 +154,14 @@ export function createRecords({ db, vault }: State): Records {
   const setLeaf = db.prepare("UPDATE record SET leaf = ? WHERE id = ?");
   const count = db.prepare("SELECT coalesce(sum(n), 0) AS n FROM record_tally WHERE dataset_id = ?");
 
+  const uses = createUses({ db, vault });
+  /** There is no leaf until the subject has keys. */
+  const computeLeaf = (
+    { definition }: Dataset,
+    body: RecordBody,
+    { id, keys }: Pick<StoredSubject, "id" | "keys">,
+  ): bigint | undefined => keys && leafOf(toRecordData(definition, uses.withRenewals(id, body)), keys);
+
   const context = (id: number): string => `record/${id}`;
   const number = (value: unknown): bigint | undefined => (value === null ? undefined : BigInt(value as string));
   const text = (value: bigint | undefined): string | null => value?.toString() ?? null;
@@ -211,7 +213,7 @@ export function createRecords({ db, vault }: State): Records {
         take(({ body, slot }) => body.topic === record.body.topic && slot === undefined);
       if (earlier !== undefined) removeCopy.run(earlier.id);
       const id = earlier?.id ?? (nextId.get()?.id as number);
-      write(id, record, computeLeaf(dataset.definition, record.body, subject.keys));
+      write(id, record, computeLeaf(dataset, record.body, subject));
     }
     for (const record of unused) remove(record);
 
@@ -224,7 +226,7 @@ export function createRecords({ db, vault }: State): Records {
     replace,
     copies: (subjectId, datasetId) => selectCopies.all(subjectId, datasetId).map(read),
     copy(dataset, { id: original, subjectId, body }, hostedKey) {
-      const leaf = leafOf(toRecordData(dataset.definition, body), hostedKey);
+      const leaf = computeLeaf(dataset, body, { id: subjectId, keys: hostedKey });
       const known = selectCopy.get(original);
       if (known?.leaf === text(leaf)) return;
 
@@ -235,10 +237,12 @@ export function createRecords({ db, vault }: State): Records {
       for (const dataset of datasets) {
         for (const { id, body, leaf } of of(subject.id, dataset.id)) {
           removeCopy.run(id);
-          if (leaf !== EMPTY) setLeaf.run(text(computeLeaf(dataset.definition, body, subject.keys)), id);
+          if (leaf !== EMPTY) setLeaf.run(text(computeLeaf(dataset, body, subject)), id);
         }
       }
     },
+    rehash: (dataset, { id, subjectId, body }, keys) =>
+      void setLeaf.run(text(computeLeaf(dataset, body, { id: subjectId, keys })), id),
     dropRemoved: () => void dropRemoved.run(),
     count: (datasetId) => count.get(datasetId)?.n as number,
   };

@@ -33,6 +33,7 @@ const RETAG = `
   UPDATE alias SET tag = retag(tag);
   UPDATE view_log SET tag = retag(tag);
   UPDATE erasure_tag SET tag = retag(tag);
+  UPDATE question SET threshold = retag(threshold) WHERE length(threshold) > 0;
   UPDATE use SET lane = retag(lane), nullifier = retag(nullifier);`;
 
 /** Atomically encrypts a state for another agent key. Its vault is useless afterward, so close it. */

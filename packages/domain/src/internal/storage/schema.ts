@@ -274,4 +274,12 @@ CREATE INDEX publication_current ON publication (dataset_id) WHERE published_at 
 ALTER TABLE dataset ADD COLUMN random_slot INTEGER;
 ALTER TABLE dataset ADD COLUMN random_leaf TEXT;
 `,
+  `
+-- is_renewed: the record's leaf has another index in its place
+ALTER TABLE use ADD COLUMN is_renewed INTEGER NOT NULL DEFAULT 0;
+
+-- threshold: tag that an asker's repeats share. Empty if unknown, and null if still to be computed
+ALTER TABLE question ADD COLUMN threshold BLOB;
+CREATE INDEX question_untagged ON question (id) WHERE threshold IS NULL;
+`,
 ];

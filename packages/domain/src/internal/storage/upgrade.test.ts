@@ -30,6 +30,7 @@ const downgrade = `
   DROP TABLE erasure; DROP TABLE erasure_tag; DROP TABLE view_log;
   DROP INDEX publication_by_dataset; DROP INDEX publication_current;
   ALTER TABLE dataset DROP COLUMN random_slot; ALTER TABLE dataset DROP COLUMN random_leaf;
+  ALTER TABLE use DROP COLUMN is_renewed; DROP INDEX question_untagged; ALTER TABLE question DROP COLUMN threshold;
   PRAGMA user_version = 1;
 `;
 

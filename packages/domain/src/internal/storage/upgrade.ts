@@ -6,6 +6,7 @@ import type { QuestionBody } from "./questions.ts";
 import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 import { getFuzzyTag, getIdentityTags, keyTags, type StoredSubject } from "./subjects.ts";
+import { tagStoredQuestions } from "./thresholds.ts";
 
 /** Fills in what SQL migrations can't, because it's derived from encrypted data. Idempotent. */
 export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
@@ -32,6 +33,7 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   const setDates = db.prepare("UPDATE record SET confirmed_at = 0, valid_until = ? WHERE id = ?");
 
   inTransaction(db, () => {
+    tagStoredQuestions({ db, vault });
     for (let page = undated.all(); page.length > 0; page = undated.all()) {
       for (const { id, body } of page)
         setDates.run(vault.open<RecordMeta>(`record/${id}`, body as Uint8Array).validUntil, id as number);

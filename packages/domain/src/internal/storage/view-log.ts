@@ -21,6 +21,8 @@ export type LoggedView = View & { readonly viewedAt: number; readonly lastViewed
 export type ViewLog = {
   /** A subject's views on the same `occasion` share one entry, so that reloading or polling can't fill the disk. */
   add(subjectId: number, occasion: string, at: number, view: View): void;
+  /** Whether a subject was shown a record at or after a time in Unix seconds. */
+  hasSince(subjectId: number, since: number): boolean;
   /** Newest first. */
   list(filter: AuditFilter): readonly AuditRow<LoggedView & { readonly subjectId: number }>[];
 };
@@ -35,12 +37,14 @@ export function createViewLog({ db, vault }: State): ViewLog {
   const select = db.prepare(
     "SELECT * FROM view_log WHERE (?1 IS NULL OR subject_id = ?1) AND last_at >= ?2 AND id < ?3 ORDER BY id DESC LIMIT ?4",
   );
+  const selectSince = db.prepare("SELECT 1 FROM view_log WHERE subject_id = ? AND last_at >= ?");
 
   return {
     add(subjectId, occasion, at, view) {
       const id = nextId.get()?.id as number;
       upsert.run(id, vault.tag("view", `${subjectId}/${occasion}`), subjectId, at, vault.seal(`view/${id}`, view));
     },
+    hasSince: (subjectId, since) => selectSince.get(subjectId, since) !== undefined,
     list: ({ subjectId, since = 0, beforeId = Number.MAX_SAFE_INTEGER, limit }) =>
       select.all(subjectId ?? null, since, beforeId, limit).map((row) => ({
         id: row.id as number,
