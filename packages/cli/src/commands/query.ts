@@ -10,6 +10,7 @@ import { parseDuration } from "../input/units.ts";
 import { check } from "../query/check.ts";
 import { cancel, erase, finishAll, showChecks } from "../query/check-lifecycle.ts";
 import { connectQueries } from "../query/connect-queries.ts";
+import { describePerson } from "../query/describe-person.ts";
 import { confirmQuote, requireConfirmable, withResumeHint } from "../query/paying.ts";
 import { loadDataset, loadQueries } from "../query/queries.ts";
 import { findQueryId } from "../query/query-stores.ts";
@@ -334,7 +335,12 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
       output.warn(
         "The proof of this answer wasn't verified. The data provider and an RPC endpoint together could have changed it.",
       );
-    output.result(result, [`${result.answer ? "True" : "False"}: ${result.statement}`]);
+
+    const { about } = (await client.queryStore.get(queryId)) as QueryRecord;
+    output.result({ ...result, about }, [
+      `${result.answer ? "True" : "False"}: ${result.statement}`,
+      ...(about === undefined ? [] : [`It's about ${describePerson(about)}.`]),
+    ]);
   } catch (error) {
     const hasTimedOut = limit.signal.aborted && !context.signal.aborted;
     if (!isQuorateError(error, "QUERY_EXPIRED")) throw hasTimedOut ? pending : error;

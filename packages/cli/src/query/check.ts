@@ -2,12 +2,14 @@ import { FatalError, type Hex, shellWord } from "@quorate/core/internal";
 import type { CheckResult, StartCheckParameters, StartedCheck } from "@quorate/sdk";
 import type { CheckHooks } from "@quorate/sdk/internal";
 import type { TestPersonName } from "@quorate/sdk/internal/checks";
+import type { NamedPerson } from "@quorate/sdk/internal/queries";
 import { openCommandConnection } from "../chain/command-connection.ts";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken } from "../chain/token.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
+import { describePerson } from "./describe-person.ts";
 import { confirmQuote, requireConfirmable, withResumeHint } from "./paying.ts";
 import { loadQueries } from "./queries.ts";
 import {
@@ -50,8 +52,10 @@ export async function check(context: Context, given: string | undefined, options
   requireQueryMarket(context);
 
   const resume = (): string => `check ${shellWord(id)}${yes ? " --yes" : ""}${out ? ` --out ${shellWord(out)}` : ""}`;
+  let person = typeof target === "string" ? undefined : target.identityDocument;
   const checks: CheckHooks = {
-    async onLoaded(started) {
+    async onLoaded(started, identityDocument) {
+      person ??= identityDocument;
       output.step(`check ${started.id}: whether ${started.statement}`);
       if (question.testPerson === undefined) await showLink(context, started);
     },
@@ -67,7 +71,7 @@ export async function check(context: Context, given: string | undefined, options
   const connection = await openCommandConnection(context, { checks });
   const id = typeof target === "string" ? target : (await connection.startCheck(target, { signal })).id;
   const result = await withResumeHint(context, resume(), () => connection.finishCheck(id, { signal }));
-  showResult(context, result, out);
+  showResult(context, result, person, out);
 }
 
 async function parseQuestion(context: Context, options: QuestionOptions): Promise<StartCheckParameters> {
@@ -116,7 +120,12 @@ async function showLink({ output }: Context, { id, url, deadline }: StartedCheck
   output.progress(`waiting for their consent, until ${new Date(deadline * 1_000).toISOString()}`);
 }
 
-function showResult({ output }: Context, result: CheckResult, file: string | undefined): void {
+function showResult(
+  { output }: Context,
+  result: CheckResult,
+  person: NamedPerson | undefined,
+  file: string | undefined,
+): void {
   if (result.receipt === undefined) {
     const { id, status, isCanceled } = result;
     throw new FatalError("CHECK_NOT_ANSWERED", ENDINGS[isCanceled ? "canceled" : status], { details: { id, status } });
@@ -127,5 +136,8 @@ function showResult({ output }: Context, result: CheckResult, file: string | und
   output.result({ ...result, file }, [
     result.status === "yes" ? `True: ${result.statement}` : `False: it is not true that ${result.statement}`,
     `The proof is verified.${file === undefined ? "" : ` Its receipt is in ${file}.`}`,
+    person === undefined
+      ? "Its ID details were deleted when it ended. To confirm whom it's about, verify its receipt with them."
+      : `It's about ${describePerson(person)}.`,
   ]);
 }

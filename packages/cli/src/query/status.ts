@@ -3,6 +3,7 @@ import type { QueryClient, QueryStatus, QueryView } from "@quorate/sdk/internal/
 import { isAddressEqual } from "viem";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { connectQueries } from "./connect-queries.ts";
+import { describePerson } from "./describe-person.ts";
 import { loadQueries } from "./queries.ts";
 import { findQueryId, listSdkFolders, openQueryStores } from "./query-stores.ts";
 
@@ -20,6 +21,7 @@ export async function status(context: Context, query: string | undefined): Promi
   const views = await listAll(context);
   const lines = views.flatMap((view) => [
     `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
+    ...(view.about === undefined ? [] : [`  About: ${describePerson(view.about)}`]),
     ...(view.stage === "answered" ? [] : next(view).map((command) => `  Next: ${command}`)),
   ]);
   const none = "This key has no queries yet. Start with: quorate query check --help";
@@ -61,9 +63,10 @@ function nextCommand(context: Context, { queryId }: QueryView, { step, next }: Q
 }
 
 function describeView(view: QueryView, next: readonly string[]): string[] {
-  const { queryId, stage, statement, provider, label, deadline } = view;
+  const { queryId, stage, statement, provider, about, label, deadline } = view;
   return [
     `Query     ${queryId}${label === undefined ? "" : `  ${label}`}`,
+    ...(about === undefined ? [] : [`About     ${describePerson(about)}`]),
     `Statement ${statement}`,
     `Provider  ${provider}`,
     `Stage     ${stage}${deadline === undefined ? "" : `, until ${new Date(deadline * 1_000).toISOString()}`}`,

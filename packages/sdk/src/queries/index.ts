@@ -20,7 +20,13 @@ export {
   returnWithReceipt,
 } from "./links.ts";
 export { receiveRequest, sendConsent } from "./short-link.ts";
-export { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./storage/record.ts";
+export {
+  decodeQueryRecord,
+  encodeQueryRecord,
+  type NamedPerson,
+  type QueryRecord,
+  toNamedPerson,
+} from "./storage/record.ts";
 export { memoryQueryStore, type QueryStore } from "./storage/store.ts";
 export {
   decodeSubjectState,

@@ -6,7 +6,7 @@ import { findConfirmedBlock } from "../../chain/reading/confirmed-block.ts";
 import { type BlockHead, getBlockHead } from "../../chain/reading/head.ts";
 import { markObserved, readAfterObserved } from "../../chain/reading/observed.ts";
 import { type AskerContext, requireQuery } from "../context.ts";
-import type { QueryRecord } from "../storage/record.ts";
+import type { NamedPerson, QueryRecord } from "../storage/record.ts";
 import { awaitAskTransaction, notAsked, requireQuote } from "./ask-query.ts";
 import { findQuote } from "./find-quote.ts";
 
@@ -41,6 +41,8 @@ export type QueryView = {
   readonly statement: string;
   readonly provider: Hex;
   readonly dataset: Hex;
+  /** Whom it's about, if it was prepared with ID details. A check's query has none. */
+  readonly about?: NamedPerson;
   readonly label?: string;
   /** In Unix milliseconds. */
   readonly createdAt: number;
@@ -61,13 +63,14 @@ export type QueryView = {
  */
 export async function viewQuery(context: AskerContext, record: QueryRecord): Promise<QueryView> {
   const { client } = context;
-  const { queryId, provider, dataset, label, createdAt, quote } = record;
+  const { queryId, provider, dataset, about, label, createdAt, quote } = record;
   const base = {
     queryId,
     statement: describeStatement(parseStatement(record.statement)),
     provider,
     dataset,
     createdAt,
+    ...(about === undefined ? {} : { about }),
     ...(label === undefined ? {} : { label }),
   };
 

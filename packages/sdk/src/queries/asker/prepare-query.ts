@@ -34,7 +34,7 @@ import { read } from "../../chain/reading/read.ts";
 import { requireAccount } from "../../chain/sending/send-call.ts";
 import { type AskerContext, refuseReplaced } from "../context.ts";
 import { type FetchedDataset, fetchDataset, findOffer } from "../fetch-dataset.ts";
-import type { QueryDraft, QueryRecord } from "../storage/record.ts";
+import { type QueryDraft, type QueryRecord, toNamedPerson } from "../storage/record.ts";
 import { isSamePerson } from "./is-same-person.ts";
 import { findKeyProblem } from "./question-key.ts";
 
@@ -47,7 +47,7 @@ export type PrepareQueryParameters = {
   readonly statement: Statement;
   /**
    * The subject's identity document, as you saw it. Pass either this or `person`, or neither for records that aren't
-   * tied to a document.
+   * tied to a document. Its name and birth date are stored with the query.
    */
   readonly papers?: IdentityDocument | undefined;
   /**
@@ -113,7 +113,9 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
 
   const draft = await draftQuery(context, offered, parameters);
   const identity =
-    document === undefined ? { person: parameters.person ?? NOBODY } : await resolvePerson(document, sealed);
+    document === undefined
+      ? { person: parameters.person ?? NOBODY }
+      : { ...(await resolvePerson(document, sealed)), about: toNamedPerson(document) };
   const record = completeDraft(draft, { subjectKey, ...identity, root });
   await context.store.put(record);
 
@@ -185,7 +187,7 @@ export async function draftQuery(
 /** Makes a draft the query about one subject. */
 export function completeDraft(
   draft: QueryDraft,
-  subject: Pick<QueryRecord, "subjectKey" | "person" | "spelling" | "root">,
+  subject: Pick<QueryRecord, "subjectKey" | "person" | "about" | "spelling" | "root">,
 ): QueryRecord {
   const record = { ...draft, ...subject };
   const question: Question = { ...record, verifier: draft.offer.verifier, statement: parseStatement(draft.statement) };

@@ -39,15 +39,6 @@ export async function requireCheck(
   return record;
 }
 
-/**
- * Returns a check as `startCheck` did.
- *
- * @throws FatalError `CHECK_UNKNOWN`
- */
-export async function getCheck(client: CheckClient, id: string): Promise<StartedCheck> {
-  return getStarted(await requireCheck(client, { id }));
-}
-
 /** Runs a task on a check's current record. After a consent, its lock is the query's, which a payment holds too. */
 export async function withCheckLock<T>(
   client: CheckClient,

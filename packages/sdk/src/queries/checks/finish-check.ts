@@ -3,7 +3,7 @@ import { type Receipt, receiptToJson } from "@quorate/proofs/internal";
 import type { JsonObject } from "@quorate/wire/internal";
 import { type RunQueryOptions, type RunQueryParameters, runQuery } from "../asker/run-query.ts";
 import { getAsker, getTrustedProofs } from "../client.ts";
-import { endCheck, getCheck, isAnswer, isLate, requireCheck } from "./end-check.ts";
+import { endCheck, getStarted, isAnswer, isLate, requireCheck } from "./end-check.ts";
 import type { CheckEnding } from "./ended-record.ts";
 import { validateFinish } from "./parameters.ts";
 import { receiveOutcome } from "./receive-outcome.ts";
@@ -44,8 +44,9 @@ export async function finishCheck(
 ): Promise<CheckResult> {
   validateFinish(options);
   const { signal, wait = true } = options;
-  const check = await getCheck(client, id);
-  await hooks.onLoaded?.(check);
+  const record = await requireCheck(client, { id });
+  const check = getStarted(record);
+  await hooks.onLoaded?.(check, "ending" in record ? undefined : record.papers);
 
   for (let attempt = 1; ; attempt++) {
     try {

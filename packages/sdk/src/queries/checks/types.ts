@@ -161,7 +161,8 @@ export type CheckLifecycle = {
 export type CheckHooks = {
   /** The data provider is short of something, and is asked again. */
   onBusy?(): void;
-  readonly onLoaded?: (check: StartedCheck) => Promise<void>;
+  /** The ID details are gone once the check has ended. */
+  readonly onLoaded?: (check: StartedCheck, identityDocument: IdentityDocument | undefined) => Promise<void>;
   readonly onEvent?: (event: { readonly type: string }) => void;
   readonly confirm?: (proposal: { readonly quote: Quote }) => Promise<boolean>;
 };

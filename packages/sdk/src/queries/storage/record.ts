@@ -28,6 +28,9 @@ export type FoundAnswer = {
   readonly transaction: Hex;
 };
 
+/** A person as the asker's ID details name them. The document number isn't kept. */
+export type NamedPerson = { readonly name: string; readonly birthDate: string };
+
 /**
  * Everything that an asker needs to resume a query, apart from the chain. It's secret: anyone who has it can read the
  * answer.
@@ -55,6 +58,8 @@ export type QueryRecord = {
   readonly subjectKey: SubjectKey;
   readonly subjectNonce: bigint;
   readonly person: bigint;
+  /** From the ID details behind `person`. It stays in the store. */
+  readonly about?: NamedPerson | undefined;
   /** For the receipt, if the data provider spells the name differently. */
   readonly spelling?: Hex | undefined;
   /** The answer's decryption key. Keep it secret. */
@@ -112,6 +117,7 @@ const recordSchema = z.strictObject({
   subjectKey: z.tuple([bigSchema, bigSchema]),
   subjectNonce: bigSchema,
   person: bigSchema,
+  about: z.strictObject({ name: z.string(), birthDate: z.string() }).optional(),
   spelling: hexSchema().optional(),
   k: bigSchema,
   key: signedQuestionKeySchema,
@@ -138,6 +144,11 @@ const recordSchema = z.strictObject({
     .strictObject({ cipher: bigSchema, nullifier: bigSchema, proof: words, transaction: hexSchema(32) })
     .optional(),
 });
+
+/** What is kept of ID details, to show whom an answer is about. */
+export function toNamedPerson({ name, birthDate }: NamedPerson): NamedPerson {
+  return { name: name.trim().replace(/\s+/gu, " "), birthDate };
+}
 
 /** A query whose subject isn't known yet. */
 export type QueryDraft = Omit<QueryRecord, "queryId" | "subjectKey" | "person" | "root">;
