@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
+import { encodeAbiParameters, parseAbiParameters } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { type CheckReceiptInput, challengeFor, checkReceipt, type JudgedReceipt } from "./check-receipt.ts";
+import { queryOfReceipt } from "./receipt.ts";
 import { ACCEPTS, createEndpoint, PAPERS, RECEIPT } from "./testing/valid-receipt.ts";
 
 const { now: _, ...accepted } = ACCEPTS;
@@ -61,6 +63,45 @@ test("an only endpoint is believed with a caveat, even if it's named twice", asy
   const { verdict, facts, steps } = await check({ rpc: [url, url] });
   assert.deepEqual([verdict, facts.chain], ["accepted", "one-endpoint"]);
   assert.match(`${steps[1]?.words}`, /Only one RPC endpoint/);
+});
+
+const TRANSACTION = testHash(7);
+
+/** What an endpoint says about a block in which a transaction gave an answer. */
+function withAnswer(transactionHash = TRANSACTION, cipher = RECEIPT.cipher): Record<string, unknown> {
+  const words = [queryOfReceipt(RECEIPT), cipher, RECEIPT.nullifier] as const;
+  const data = encodeAbiParameters(parseAbiParameters("uint256, uint256, uint256"), words);
+  const block = { blockNumber: "0x5", blockHash: testHash(5), transactionIndex: "0x0" };
+  return {
+    eth_getTransactionByHash: { ...block, hash: TRANSACTION, from: RECEIPT.provider, to: RECEIPT.market, input: "0x" },
+    eth_getLogs: [{ ...block, address: RECEIPT.market, topics: [], data, transactionHash, logIndex: "0x0" }],
+  };
+}
+
+const pruned = { eth_getTransactionByHash: null };
+for (const [what, endpoints, expected] of [
+  ["both endpoints have its answer", [withAnswer(), withAnswer()], "confirmed"],
+  ["it's made up or pruned", [pruned, pruned], "unchecked"],
+  ["another one in its block has the answer", [withAnswer(testHash(8)), withAnswer(testHash(8))], "unchecked"],
+  ["it has another answer", [withAnswer(TRANSACTION, 1n), withAnswer(TRANSACTION, 1n)], "unchecked"],
+  ["one endpoint has it, and the other doesn't", [withAnswer(), pruned], "unchecked"],
+  ["one endpoint has it, and the other fails", [withAnswer(), {}], "unchecked"],
+] as const) {
+  test(`a good receipt's transaction is ${expected} if ${what}`, async () => {
+    const rpc = await Promise.all(endpoints.map(serve));
+    const checked = await checkReceipt({ ...RECEIPT, transaction: TRANSACTION }, { accepts: accepted, rpc });
+    const note = expected === "unchecked" ? " Its transaction hash is unchecked, and may be wrong." : "";
+    assert.deepEqual(
+      [checked.isYes, checked.transaction, checked.sentence],
+      [true, expected, `The receipt is good.${note}`],
+    );
+  });
+}
+
+test("without a chain a transaction is unchecked, and a receipt needn't have one", async () => {
+  const offline = await checkReceipt({ ...RECEIPT, transaction: TRANSACTION }, { accepts: accepted });
+  assert.equal(offline.transaction, "unchecked");
+  assert.equal((await check({ client: createEndpoint().client })).transaction, undefined);
 });
 
 test("a signature that isn't a key's is left to the chain, and until it answers the asker isn't present", async () => {

@@ -2,6 +2,7 @@ import { findQuorateError, lightRpcTransport, quorumReadWith, withTimeout } from
 import { checkArguments, FatalError, isQuorateError, type OptionNames, withJson } from "@quorate/core/internal";
 import { type Address, type Client, createClient, isAddressEqual } from "viem";
 import type { StatementInput } from "./build-statement.ts";
+import { checkTransaction } from "./check-transaction.ts";
 import { describeStatement } from "./describe.ts";
 import { verifierAbi } from "./internal/abi.ts";
 import {
@@ -28,6 +29,7 @@ import {
   judgeReceipt,
   type ReceiptFacts,
   type ReceiptJudgment,
+  type TransactionState,
   type ValidFacts,
 } from "./verdict.ts";
 import { type KnownVerifiers, parseVerificationKey, type VerificationKeys } from "./verifiers.ts";
@@ -139,6 +141,11 @@ export type CheckedReceipt = {
    * `client`.
    */
   readonly confirmed?: boolean | undefined;
+  /**
+   * Whether the chain confirmed the receipt's `transaction`. It's `unchecked` if the hash is wrong, or the endpoints
+   * have pruned it. Undefined if the receipt has none, or is refused offline.
+   */
+  readonly transaction?: TransactionState | undefined;
   readonly steps: readonly CheckStep[];
   readonly signals: readonly ExplainedSignal[];
 };
@@ -236,6 +243,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
 
   let root: CheckedReceipt["root"];
   let confirmed: boolean | undefined;
+  let { transaction } = facts;
   if (client === undefined) {
     skip("chain", "The chain was not asked whether the provider published this data and gave this answer.");
     skip("verifier", "The chain was not asked.");
@@ -258,8 +266,11 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
       add(refusal("chain", error));
     }
 
-    if (steps.at(-1)?.state === "passed") add(await callVerifier(client, receipt, confirmed ? 2 : 1, signal));
-    else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
+    if (steps.at(-1)?.state === "passed") {
+      const agreement = confirmed ? 2 : 1;
+      add(await callVerifier(client, receipt, agreement, signal));
+      transaction = await checkTransaction(client, receipt, agreement, signal);
+    } else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
   if (isTrusted) add(passed("provider", "You trust the data provider that it names."));
@@ -274,8 +285,12 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
     );
   }
 
-  const found = addChainFacts({ ...facts, isProviderTrusted: isTrusted }, steps, confirmed);
-  return { ...common, ...judge(found, common.statement), askerPresent, root, confirmed, steps };
+  const found = addChainFacts(
+    { ...facts, isProviderTrusted: isTrusted, ...(transaction && { transaction }) },
+    steps,
+    confirmed,
+  );
+  return { ...common, ...judge(found, common.statement), askerPresent, root, confirmed, transaction, steps };
 }
 
 /** The step for a chain that agrees with the receipt. Of several endpoints, one isn't enough. */

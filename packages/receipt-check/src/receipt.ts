@@ -51,7 +51,7 @@ export type Receipt = {
   readonly cipher: bigint;
   readonly nullifier: bigint;
   readonly proof: ProofWords;
-  /** Transaction that carried the answer. */
+  /** The transaction that carried the answer. The proof doesn't cover it, so see the check's own `transaction`. */
   readonly transaction?: Hex | undefined;
 };
 
@@ -252,6 +252,7 @@ function listFacts(
     question: getExpectation("statement", statement),
     person: getExpectation("person", person),
     hasIdDetails: receipt.person !== 0n,
+    ...(receipt.transaction && { transaction: "unchecked" }),
   };
 }
 

@@ -12,6 +12,9 @@ export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchore
 /** Why proofs might be forged. {@link describeKeyRisk} explains each. */
 export type KeyRisk = "test-keys" | "development-phase-1" | "one-contributor" | "unknown-phase-1" | "unknown-origin";
 
+/** Whether the chain confirmed a receipt's `transaction`. The answer doesn't depend on it. */
+export type TransactionState = "confirmed" | "unchecked";
+
 /** What a check of a receipt established, and what it left open. */
 export type ReceiptFacts =
   | {
@@ -38,6 +41,8 @@ export type ReceiptFacts =
       readonly person: "expected" | "any" | "open" | "other";
       /** False for a record that isn't tied to anyone's ID. */
       readonly hasIdDetails: boolean;
+      /** Set if the receipt names one. */
+      readonly transaction?: TransactionState | undefined;
       /** Set if its proof might be forged. */
       readonly keyRisk?: KeyRisk | undefined;
       /** Whether the reader accepts test keys. That covers no other risk. */
@@ -72,16 +77,18 @@ export function judgeReceipt(facts: ReceiptFacts, statement?: string | undefined
   const verdict = classify(facts);
   const isAccepted = verdict === "accepted";
   const summary = summarize(isAccepted, answer, listUnknowns(facts));
+  const sentences = keyRisk === undefined ? [summary] : [describeKeyRisk(keyRisk), summary];
+  if (facts.transaction === "unchecked") sentences.push("Its transaction hash is unchecked, and may be wrong.");
   return {
     verdict,
     isYes: isAccepted && answer,
     answer,
-    sentence: keyRisk === undefined ? summary : [describeKeyRisk(keyRisk), summary].join(" "),
+    sentence: sentences.join(" "),
     answerSentence: statement === undefined ? undefined : describeAnswer(isAccepted, answer, statement),
   };
 }
 
-/** Whether the verdict's sentence names something that isn't known. */
+/** Whether the verdict's sentence names something unknown that the answer depends on. */
 export function hasCaveats(facts: ValidFacts): boolean {
   return listUnknowns(facts).length > 0;
 }

@@ -416,8 +416,8 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
         relying,
       );
       assert.deepEqual(
-        [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent],
-        [true, true, true, true],
+        [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent, anchored.transaction],
+        [true, true, true, true, "confirmed"],
       );
       const offline = await notGreen([...verify, ...trusted, "--offline"], relying, 7);
       assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);

@@ -19,6 +19,7 @@ const ID = ["--name", papers.name, "--birth-date", papers.birthDate, "--document
 type Case = {
   readonly receipt?: Partial<MockReceiptParameters>;
   readonly spelling?: string;
+  readonly transaction?: string;
   /** The content of the file for `--expect`. */
   readonly expected?: unknown;
   readonly flags?: readonly string[];
@@ -27,7 +28,7 @@ type Case = {
 
 async function verify(
   t: TestContext,
-  { receipt, spelling, expected = statement, flags = ID, endpoints = (all) => all }: Case,
+  { receipt, spelling, transaction, expected = statement, flags = ID, endpoints = (all) => all }: Case,
 ): Promise<[number, string]> {
   const home = mkdtempSync(join(tmpdir(), "quorate-verify-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
@@ -42,7 +43,7 @@ async function verify(
   const rpc = endpoints(await mock.listen(), broken.url);
   const network = { chainId, rpc, market, queryMarket: market, verifiers, verificationKeys, agreement: 2 };
   write("config.json", { version: 1, network: "mock", networks: { mock: network } });
-  const file = write("receipt.json", { ...mock.receipt({ statement, papers, ...receipt }), spelling });
+  const file = write("receipt.json", { ...mock.receipt({ statement, papers, ...receipt }), spelling, transaction });
   const argv = ["query", "verify", file, "--provider", ...providers, "--expect", write("expected.json", expected)];
   let printed = "";
   const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
@@ -55,6 +56,13 @@ async function verify(
 test("prints True or False for an accepted receipt", async (t) => {
   assert.match((await verify(t, {}))[1], /^True\nThe receipt is good\. Yes: yearly income/);
   assert.match((await verify(t, { receipt: { kind: "no" } }))[1], /^False\nThe receipt is good, and its answer is no/);
+});
+
+test("names the person, and says that a made-up transaction is unchecked", async (t) => {
+  const [code, printed] = await verify(t, { transaction: `0x${"ab".repeat(32)}` });
+  assert.equal(code, 0);
+  assert.match(printed, /^True\nThe receipt is good\. Its transaction hash is unchecked/);
+  assert.match(printed, /^It's about Ada Sample, born 1990-05-17\.$/m);
 });
 
 test("accepts the details that were asked about, if the data provider spells them differently", async (t) => {

@@ -9,6 +9,7 @@ import { requireGreen } from "../framework/require-green.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
 import { isLocal, type Network } from "../state/config.ts";
+import { describePerson } from "./describe-person.ts";
 import { loadQueries } from "./queries.ts";
 import { type IdentityOptions, parseIdentityDocument } from "./statement-options.ts";
 
@@ -61,14 +62,11 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   };
 
   const { agreement = isLocal(network) ? 1 : 2 } = network;
+  const chain = options.offline === true ? undefined : await openPublicClient(network, context);
   const { value: verified, sure } =
-    options.offline === true
+    chain === undefined
       ? { value: await proofs.verifyReceipt(receipt, accepted), sure: false }
-      : await quorumRead(
-          await openPublicClient(network, context),
-          (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
-          { agreement },
-        );
+      : await quorumRead(chain, (client) => proofs.verifyReceipt(receipt, { ...accepted, client }), { agreement });
 
   // An attacker who controls one endpoint may also be able to block the others.
   const couldBeConfirmed = new Set(network.rpc).size >= agreement;
@@ -81,7 +79,12 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   }
 
   const { ok, answer, anchored, askerPresent, root } = verified;
-  const facts = anchored && !sure ? { ...verified.facts, chain: "one-endpoint" as const } : verified.facts;
+  const { checkTransaction } = await import("@quorate/receipt-check/internal");
+  const transaction =
+    chain === undefined
+      ? verified.facts.transaction
+      : await checkTransaction(chain, receipt, sure ? agreement : 1, context.signal);
+  const facts = { ...verified.facts, transaction, ...(anchored && !sure && { chain: "one-endpoint" as const }) };
   const { verdict, isYes, sentence } = proofs.judgeReceipt(facts);
   const words = proofs.describeReceipt(receipt, facts, askerPresent);
   const challenge =
@@ -91,6 +94,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
 
   const lines = [words];
   if (verdict === "accepted") lines.unshift(isYes ? "True" : "False");
+  if (identity !== undefined && anchored) lines.push(`It's about ${describePerson(identity)}.`);
   if (challenge !== undefined)
     lines.push(`Have the asker sign this, then add --challenge and --signature: ${challenge}`);
   else if (!askerPresent) lines.push("To check that they asked it themselves, add --as YOUR_NAME.");
@@ -104,6 +108,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       answer,
       anchored,
       confirmed: sure,
+      transaction,
       keyRisk: facts.keyRisk,
       askerPresent,
       words,

@@ -70,3 +70,6 @@ export const verifierAbi = [
     outputs: [{ name: "", type: "bool" }],
   },
 ] as const;
+
+/** The event of an answer. Its topics are the ID, provider and asker, and its data the query, cipher and nullifier. */
+export const ANSWERED_EVENT = "QuestionAnswered(bytes32,address,address,uint256,uint256,uint256)";
