@@ -80,6 +80,7 @@ test("a question gets from the form to a checked receipt, with an applicant who 
   await checkScreen(page, "declined");
   await page.getByRole("button", { name: "Ask again" }).click();
   await page.getByLabel("Document number").fill(papers.documentNumber);
+  await page.getByRole("textbox", { name: "Title, only for you" }).fill("Loan 4711");
   await askAndSignIn();
 
   // The check survives a reload, and the list leads back to it.
@@ -110,6 +111,15 @@ test("a question gets from the form to a checked receipt, with an applicant who 
   await (await downloading).saveAs(file);
 
   await checkScreen(page, "7-answer");
+
+  // The answer names its person everywhere, next to the asker's own title.
+  await expect(page.getByText(/^The record belongs to Mx Robin Example, born /)).toBeVisible();
+  await asker.open("#/questions");
+  await expect(page.getByRole("listitem").filter({ hasText: "Loan 4711" })).toContainText("About Mx Robin Example");
+  await checkScreen(page, "list-answered");
+  await asker.open("#/account");
+  await expect(page.getByRole("link", { name: /^Loan 4711: About Mx Robin Example, born / }).first()).toBeVisible();
+  expect(readFileSync(file, "utf8")).not.toMatch(/Robin|Loan/);
   await Promise.all([asker.leave(), applicant.leave()]);
 
   // Whoever is shown the receipt needs no wallet, no storage and no recent browser.
@@ -143,7 +153,15 @@ test("a question gets from the form to a checked receipt, with an applicant who 
   await expect(stranger.page.getByText(`The ID details of ${papers.name} match this receipt.`)).toBeVisible();
   await expect(stranger.page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await expect(stranger.page.getByText("The receipt is good")).toBeVisible();
+  await expect(stranger.page.getByText("transaction hash is unchecked")).toHaveCount(0);
   await checkScreen(stranger.page, "8-receipt");
+
+  // The proof doesn't cover the transaction, so a made-up one is only marked.
+  const madeUp = { ...JSON.parse(readFileSync(file, "utf8")), transaction: `0x${"ab".repeat(32)}` };
+  await stranger.page.getByRole("link", { name: "Check something else" }).click();
+  await stranger.page.getByRole("textbox", { name: "Or paste it" }).fill(JSON.stringify(madeUp));
+  await stranger.page.getByRole("button", { name: "Check it" }).click();
+  await expect(stranger.page.getByText(/^The proof is valid.* Its transaction hash is unchecked/)).toBeVisible();
 
   // One that was changed is refused, with what that means.
   const changed = JSON.parse(readFileSync(file, "utf8")) as { statement: { value: string } };

@@ -5,6 +5,7 @@ import { testPeople } from "@quorate/sdk/testing";
 import { reloadTooEarly, reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
+import { assertFits, savePicture } from "./support/looks.ts";
 import { holdRequests } from "./support/network.ts";
 import { fillIdentity } from "./support/question-form.ts";
 
@@ -96,6 +97,42 @@ test("a press right after typing uses what was typed, and canceling ends the lin
   await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("90000");
   const response = await fetch(`${link}`);
   expect(await response.text()).toContain("work anymore");
+});
+
+test("an error stands at its field, and a press leads to it", async ({ visit }) => {
+  const page = await openForm(visit);
+  const value = page.getByRole("textbox", { name: "Value" });
+  const birthDate = page.getByLabel("Birth date");
+
+  await createButton(page).click();
+  await expect(value).toBeFocused();
+  await expect(value).toHaveAccessibleDescription("Enter a number.");
+  await value.fill("€100,000");
+  await expect(value).toHaveAccessibleDescription("Enter an amount in USD.");
+
+  await birthDate.fill("0090-01-01");
+  await createButton(page).click();
+  await expect(birthDate).toBeFocused();
+  await expect(birthDate).toHaveAccessibleDescription(/before 1900/);
+  await assertFits(page, "errors");
+  await savePicture(page, "ask-errors");
+
+  await value.fill("$100,000");
+  await expect(page.getByText(/is at least 100,000 USD/)).toBeVisible();
+});
+
+test("a question about someone else has neither the first person's name nor their title", async ({ visit }) => {
+  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  await open("#/ask?demo=yes");
+  await page.getByRole("textbox", { name: "Title, only for you" }).fill("Loan 4711");
+  await createButton(page).click();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Loan 4711");
+
+  await page.getByRole("button", { name: "Cancel and edit" }).click();
+  await expect(page.getByRole("textbox", { name: "Title, only for you" })).toHaveValue("Loan 4711");
+  await fillIdentity(page, testPeople.below);
+  await createButton(page).click();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("About Blake Below");
 });
 
 test("the question form warns before a reload would lose a change", async ({ visit }) => {

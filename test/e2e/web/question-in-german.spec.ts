@@ -29,7 +29,7 @@ test("a question is in German from the form to the checked receipt", async ({ vi
   const value = main.getByRole("textbox", { name: translate("Value") });
   await value.fill("0");
   await expect(main.getByText("Die Antwort wäre für alle gleich.")).toBeVisible();
-  await value.fill("100000");
+  await value.fill("100.000");
   await press("Ask for consent");
 
   await expectGerman("link", /^Die Person entscheidet auf/);

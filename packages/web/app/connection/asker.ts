@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "react";
 import { type Hex, isHash } from "viem";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/query-stores.ts";
+import { readTitle } from "../data/question-titles.ts";
 import { useAttention } from "../lib/attention.ts";
 import { useEachBlock } from "../market/index.ts";
 import { useQueryClient } from "./query-client.ts";
@@ -14,8 +15,12 @@ export function useAsker(): Asker | undefined {
   return useMemo(() => client && getAsker(client), [client]);
 }
 
-/** A question that this browser asked: its stored record and its current status. */
-export type OwnQuestion = { readonly record: QueryRecord; readonly view: QueryView };
+/** A question that this browser asked: its stored record, its current status, and the title to show. */
+export type OwnQuestion = {
+  readonly record: QueryRecord;
+  readonly view: QueryView;
+  readonly title: string | undefined;
+};
 
 /** A counter that rises whenever any tab changes a stored question. */
 function useQuestionChanges(): number {
@@ -43,12 +48,17 @@ export function useOwnQuestions(): {
     enabled: asker !== undefined,
     placeholderData: (before) => before,
     queryFn: async (): Promise<readonly OwnQuestion[]> => {
-      const records = (await (asker as Asker).list()).filter(
+      const all = await (asker as Asker).list();
+      const records = all.filter(
         ({ chainId, market }) =>
           chainId === network.chainId && market.toLowerCase() === network.queryMarket?.toLowerCase(),
       );
       const questions = await Promise.all(
-        records.map(async (record) => ({ record, view: await (asker as Asker).resume(record.queryId) })),
+        records.map(async (record) => ({
+          record,
+          view: await (asker as Asker).resume(record.queryId),
+          title: await readTitle(record, () => all, network.demo),
+        })),
       );
       return questions.reverse();
     },
@@ -64,7 +74,7 @@ export function useOwnQuestion(queryId: Hex): {
   readonly error: unknown;
 } {
   const asker = useAsker();
-  const { networkKey } = useSession();
+  const { network, networkKey } = useSession();
   const changes = useQuestionChanges();
   const query = useEachBlock<OwnQuestion | null>({
     queryKey: ["question", networkKey, queryId, changes],
@@ -73,7 +83,9 @@ export function useOwnQuestion(queryId: Hex): {
     queryFn: async (): Promise<OwnQuestion | null> => {
       const record = isHash(queryId) ? await queryStore.get(queryId) : undefined;
       if (record === undefined) return null;
-      return { record, view: await (asker as Asker).resume(queryId) };
+
+      const title = await readTitle(record, queryStore.list, network.demo);
+      return { record, view: await (asker as Asker).resume(queryId), title };
     },
   });
   useAttention(query.data?.view.stage === "asking" || query.data?.view.stage === "pending");

@@ -1,3 +1,4 @@
+import { isPossibleBirthDate } from "@quorate/core/internal";
 import { type IdentityDocument, personOf } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { TextField } from "../ui/index.ts";
@@ -5,38 +6,46 @@ import { TextField } from "../ui/index.ts";
 /** Empty ID details. */
 export const emptyIdentity: IdentityDocument = { name: "", birthDate: "", documentNumber: "" };
 
-/** Says what to do if ID details are incomplete or invalid. */
-export function findIdentityProblem(papers: IdentityDocument): string | undefined {
+/** Valid details, to check one field at a time. */
+const SAMPLE: IdentityDocument = { name: "x", birthDate: "2000-01-01", documentNumber: "1" };
+
+function findError(papers: IdentityDocument, field: keyof IdentityDocument): string | undefined {
   try {
-    personOf(papers);
-    return;
+    personOf({ ...SAMPLE, [field]: papers[field] });
   } catch {
-    return "Type the name, birth date and document number exactly as they're written on the ID.";
+    return "Type this exactly as it's written on the ID.";
   }
+
+  const isImpossible = field === "birthDate" && !isPossibleBirthDate(papers.birthDate, Date.now());
+  return isImpossible ? "Check the year. The date can't be in the future or before 1900." : undefined;
 }
 
-/** Fields for the details on an ID. */
+/** Whether ID details are complete and valid. */
+export function isValidIdentity(papers: IdentityDocument): boolean {
+  return (["name", "birthDate", "documentNumber"] as const).every((field) => findError(papers, field) === undefined);
+}
+
+/** Fields for the details on an ID, each with its error. An empty one only has an error with `isRequired`. */
 export function IdentityFields({
   papers,
   onChange,
+  isRequired = false,
 }: {
   readonly papers: IdentityDocument;
   readonly onChange: (papers: IdentityDocument) => void;
+  readonly isRequired?: boolean;
 }): ReactNode {
+  const bind = (field: keyof IdentityDocument) => ({
+    value: papers[field],
+    onChange: (text: string) => onChange({ ...papers, [field]: text }),
+    error: isRequired || papers[field] !== "" ? findError(papers, field) : undefined,
+  });
+
   return (
     <div className="grid-3">
-      <TextField label="Name" value={papers.name} onChange={(name) => onChange({ ...papers, name })} />
-      <TextField
-        label="Birth date"
-        type="date"
-        value={papers.birthDate}
-        onChange={(birthDate) => onChange({ ...papers, birthDate })}
-      />
-      <TextField
-        label="Document number"
-        value={papers.documentNumber}
-        onChange={(documentNumber) => onChange({ ...papers, documentNumber })}
-      />
+      <TextField label="Name" {...bind("name")} />
+      <TextField label="Birth date" type="date" {...bind("birthDate")} />
+      <TextField label="Document number" {...bind("documentNumber")} />
     </div>
   );
 }

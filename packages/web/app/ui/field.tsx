@@ -88,6 +88,7 @@ export function TextField({
 export function Select<Id extends string>({
   label,
   hint,
+  error,
   value,
   onChange,
   options,
@@ -102,6 +103,7 @@ export function Select<Id extends string>({
       className={styles.field ?? ""}
       value={value}
       onChange={(key) => onChange(key as Id)}
+      isInvalid={error !== undefined}
       isDisabled={isDisabled}
     >
       <Label className={styles.label ?? ""}>{label}</Label>
@@ -114,6 +116,7 @@ export function Select<Id extends string>({
           {hint}
         </Text>
       )}
+      <FieldError className={styles.error ?? ""}>{error}</FieldError>
       <Popover className={styles.popover ?? ""}>
         <ListBox>
           {options.map((option) => (

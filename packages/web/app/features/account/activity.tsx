@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address, Hex } from "viem";
-import { Amount, useToken } from "../../connection/index.ts";
+import { Amount, useSession, useToken } from "../../connection/index.ts";
 import { shortHex } from "../../lib/format.ts";
 import { useHub, useIsHistoryPartial, useMarket } from "../../market/index.ts";
 import { sumEntries } from "../../market/ledger.ts";
@@ -206,11 +206,12 @@ function Subject({ row: { subject, amount, fromWallet, refunded = 0n, token } }:
 
 /** Only the browser that asked a question knows what it says, and has a page for it. */
 function QuestionLink({ id }: { readonly id: Hex }): ReactNode {
+  const { demo } = useSession().network;
   const { data } = useQuery({
     queryKey: ["asked words"],
     gcTime: 0,
     // Accounts without questions don't load the code that reads them.
-    queryFn: async () => (await import("../../parts/asked-words.ts")).askedWords(),
+    queryFn: async () => (await import("../../parts/asked-words.ts")).askedWords(demo),
   });
   const text = data?.get(id);
   return text === undefined ? `Question ${shortHex(id)}` : <a href={routes.question(id)}>{text}</a>;

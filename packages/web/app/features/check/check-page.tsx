@@ -13,7 +13,7 @@ import { knownKeys, knownVerifiers } from "../../connection/verifiers.ts";
 import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
-import { emptyIdentity, findIdentityProblem } from "../../parts/identity-fields.tsx";
+import { emptyIdentity, isValidIdentity } from "../../parts/identity-fields.tsx";
 import { PrintButton } from "../../parts/print-button.tsx";
 import { receiveReceipt } from "../../parts/receipt-link.ts";
 import { routes } from "../../routes.ts";
@@ -253,7 +253,7 @@ function OnNetwork({
   });
   // Another spelling of the same ID details gives the receipt's number.
   const person = useMemo(() => {
-    if (receipt === undefined || isLoading || findIdentityProblem(terms.papers) !== undefined) return;
+    if (receipt === undefined || isLoading || !isValidIdentity(terms.papers)) return;
     return personLike(terms.papers, receipt, names);
   }, [terms.papers, receipt, names, isLoading]);
 

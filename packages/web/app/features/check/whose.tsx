@@ -1,6 +1,6 @@
 import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
-import { findIdentityProblem, IdentityFields } from "../../parts/identity-fields.tsx";
+import { IdentityFields } from "../../parts/identity-fields.tsx";
 import { Card } from "../../ui/index.ts";
 import styles from "./check.module.css";
 import type { Whose } from "./words.ts";
@@ -18,9 +18,7 @@ export function WhoseReceipt({
   const name = papers.name.trim();
   const note = {
     nobody: "The record has no ID details, so this receipt can't tell you whose it is.",
-    open: Object.values(papers).includes("")
-      ? "A receipt doesn't show a name. Type what's on the person's ID. It stays in this browser."
-      : findIdentityProblem(papers),
+    open: "A receipt doesn't show a name. Type what's on the person's ID. It stays in this browser.",
     theirs: `The ID details of ${name} match this receipt.`,
     another: `It isn't about ${name}, or there's a typo. Compare all three with the ID.`,
   }[whose];

@@ -4,10 +4,12 @@ import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs/int
 import { formatDay } from "../../lib/format.ts";
 import {
   type AskDraft,
+  changeDraft,
   createExampleClauses,
   emptyDraft,
   listTopics,
   parseDraft,
+  readDraft,
   relations,
   type Topic,
 } from "./ask-draft.ts";
@@ -41,34 +43,51 @@ describe("a draft", () => {
     }
   });
 
-  test("says what is missing while it is unfinished", () => {
-    for (const draft of [of({}), of({ relation: "between", value: "1" }), of({}, scorecard)]) {
-      assert.equal(draft.statement, undefined);
-      assert.equal(draft.isUnfinished, true);
-      assert.notEqual(draft.problem, "");
-    }
+  test("names the fields that are still empty", () => {
+    const drafts = [of({}), of({ relation: "between", value: "1" }), of({}, scorecard)];
+    assert.deepEqual(
+      drafts.map(({ missing }) => Object.keys(missing)),
+      [["value"], ["high"], ["clauses", "cutoff"]],
+    );
+    for (const { statement, errors } of drafts) assert.deepEqual([statement, errors], [undefined, {}]);
   });
 
-  test("is rejected if it says nothing, loses digits or has the wrong day", () => {
-    for (const [change, words] of [
-      [{ value: "0" }, /the same for everyone/],
-      [{ relation: "between", value: "5", high: "4" }, /the same for everyone/],
-      [{ value: "1.2345" }, /more than 2 decimal places/],
-      [{ value: "200.000" }, /“200.000” can be read in two ways/],
-      [{ value: "-5" }, /is negative/],
-      [{ value: "many" }, /isn't a number/],
-      [{ value: "5", day: "2026-11-20" }, /can't answer for that day/],
+  test("has an error at the field that says nothing, loses digits or has the wrong day", () => {
+    for (const [change, field, words] of [
+      [{ value: "0" }, "value", /the same for everyone/],
+      [{ relation: "between", value: "5", high: "4" }, "value", /the same for everyone/],
+      [{ relation: "between", value: "", high: "1.2345" }, "high", /more than 2 decimal places/],
+      [{ value: "200.000" }, "value", /like this: 1,234\.50/],
+      [{ value: "$100,000" }, "value", /amount in EUR/],
+      [{ value: "-5" }, "value", /is negative/],
+      [{ value: "5", day: "2026-11-20" }, "day", /can't answer for that day/],
     ] as const) {
-      const drafted = of(change);
-      assert.equal(drafted.isUnfinished, false);
-      assert.match(drafted.problem ?? "", words);
+      const { errors, statement } = of(change);
+      assert.deepEqual([Object.keys(errors), statement], [[field], undefined]);
+      assert.match(errors[field] ?? "", words);
     }
   });
 
-  test("accepts three decimals once they are typed as advised", () => {
-    const exact = { ...definition, attributes: [{ ...income, scale: 3 }] };
-    assert.match(parseDraft({ ...emptyDraft, value: "1.234" }, exact, now).problem ?? "", /add a zero/);
-    assert.match(parseDraft({ ...emptyDraft, value: "1.2340" }, exact, now).words ?? "", /at least 1\.234 EUR/);
+  test("has a rule's errors at that rule's fields", () => {
+    const clause = { coefficients: { income: "1" }, atLeast: "100,000", weight: "1" };
+    const clauses = [clause, { coefficients: { debt: "half" }, atLeast: "100.000", weight: "1" }];
+    assert.deepEqual(Object.keys(of({ clauses, cutoff: "1" }, scorecard).errors), ["1.coefficients.debt", "1.atLeast"]);
+    assert.match(of({ clauses: [clause], cutoff: "1" }, scorecard).words ?? "", /at least 100,000 EUR/);
+  });
+
+  test("loses its title when the person changes, and only then", () => {
+    const draft = { ...emptyDraft, name: "Alex Above", title: "Loan 4711" };
+    for (const field of ["card", "name", "birthDate", "documentNumber"])
+      assert.equal(changeDraft(draft, { [field]: "1" }).title, "", field);
+    assert.equal(changeDraft(draft, { name: draft.name, value: "5" }).title, "Loan 4711");
+  });
+
+  test("of release 0.6.0 keeps the asker's own title, but not an automatic one", () => {
+    const stored = [{ label: "Loan 4711" }, { label: "About Alex Above" }, { title: "About the loan" }];
+    assert.deepEqual(
+      stored.map((draft) => readDraft(draft).title),
+      ["Loan 4711", "", "About the loan"],
+    );
   });
 
   test("can be about yesterday, today or tomorrow at any hour", () => {

@@ -1,10 +1,11 @@
-import { FatalError, type Hex, isQuorateError, localDay, readNumber } from "@quorate/core/internal";
+import { type Hex, isQuorateError, localDay } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   asOfDay,
   attributeOf,
   checkStatement,
   type DatasetDefinition,
+  encodeValue,
   parseStatement,
   type RangeRelation,
   type Relation,
@@ -12,8 +13,10 @@ import {
   type Statement,
   schemaOf,
 } from "@quorate/proofs/internal";
+import { isAutomaticTitle } from "../../data/question-titles.ts";
 import { count } from "../../lib/format.ts";
-import { formatStatement, translateLabel } from "../../parts/statements.ts";
+import { type NumberFormat, parseNumber, toTypedNumber } from "../../lib/parse-number.ts";
+import { formatStatement } from "../../parts/statements.ts";
 
 /** A clause as it is being typed. */
 export type ClauseDraft = {
@@ -46,7 +49,8 @@ export type AskDraft = {
   readonly birthDate: string;
   readonly documentNumber: string;
   readonly askerName: string;
-  readonly label: string;
+  /** The asker's own title. It belongs to the person that it was typed for. */
+  readonly title: string;
 };
 
 /** What a part of the form gets. */
@@ -69,8 +73,26 @@ export const emptyDraft: AskDraft = {
   birthDate: "",
   documentNumber: "",
   askerName: "",
-  label: "",
+  title: "",
 };
+
+/** Reads a stored draft. Release 0.6.0 had a `label`, which may hold another person's name. */
+export function readDraft({ label = "", ...stored }: Partial<AskDraft> & { readonly label?: string }): AskDraft {
+  const draft = { ...emptyDraft, title: isAutomaticTitle(label) ? "" : label, ...stored };
+
+  // A stored draft may have other ways to leave out the ID details.
+  const card = draft.card.trim();
+  return { ...draft, card, identity: card !== "" && draft.identity === "nobody" ? "nobody" : "papers" };
+}
+
+const PERSON_FIELDS = ["card", "name", "birthDate", "documentNumber"] as const;
+
+/** Applies a change. Changing the person clears the title. */
+export function changeDraft(draft: AskDraft, change: Partial<AskDraft>): AskDraft {
+  const next = { ...draft, ...change };
+  const isSamePerson = PERSON_FIELDS.every((field) => next[field] === draft[field]);
+  return isSamePerson ? next : { ...next, title: "" };
+}
 
 /** The comparisons that the form offers. */
 export const relations: readonly { readonly id: Relation | RangeRelation; readonly label: string }[] = [
@@ -109,17 +131,35 @@ export function createExampleClauses({ fields }: ScorecardDefinition): readonly 
   if (first === undefined || last === undefined) return [];
   const single = (name: string): ClauseDraft => ({ coefficients: { [name]: "1" }, atLeast: "1", weight: "1" });
   if (second === undefined) return [single(first.name)];
-  const share: ClauseDraft = { coefficients: { [first.name]: "0.36", [second.name]: "-1" }, atLeast: "0", weight: "1" };
+  const share: ClauseDraft = {
+    coefficients: { [first.name]: toTypedNumber("0.36"), [second.name]: "-1" },
+    atLeast: "0",
+    weight: "1",
+  };
   return last === second ? [share] : [share, { ...single(last.name), atLeast: "700" }];
 }
+
+/** A field of the statement. Those of a rule start with its index. */
+export type StatementField =
+  | "value"
+  | "high"
+  | "cutoff"
+  | "day"
+  | "clauses"
+  | `${number}.${"atLeast" | "weight"}`
+  | `${number}.coefficients.${string}`;
+
+/** Messages by field. */
+export type FieldErrors = Partial<Record<StatementField, string>>;
 
 /** A draft's statement and its words, or else what is wrong. */
 export type DraftedStatement = {
   readonly statement?: Statement;
   readonly words?: string;
-  readonly problem?: string;
-  /** The problem is only that a field is still empty. */
-  readonly isUnfinished?: boolean;
+  /** What is wrong with the fields that are filled in. */
+  readonly errors: FieldErrors;
+  /** What to enter in those that are still empty. */
+  readonly missing: FieldErrors;
 };
 
 /** Turns a draft into a statement. An empty day means the day of `now`, in Unix seconds. */
@@ -128,80 +168,89 @@ export function parseDraft(
   definition: DatasetDefinition,
   now: number = Math.floor(Date.now() / 1000),
 ): DraftedStatement {
+  const found: DraftedStatement = { errors: {}, missing: {} };
   const topics = listTopics(definition);
   const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
-  if (topic === undefined) return { problem: "This data provider has nothing to ask about.", isUnfinished: false };
-  const missing = findEmptyField(draft, topic);
-  if (missing !== undefined) return { problem: missing, isUnfinished: true };
+  if (topic === undefined) return found;
+
+  const json =
+    topic.kind === "attribute"
+      ? readComparison(draft, topic.attribute, found)
+      : readScorecard(draft, topic.scorecard, found);
+  if (Object.keys({ ...found.errors, ...found.missing }).length > 0) return found;
+
+  let field: StatementField = "day";
   try {
-    const statement = parseStatement(
-      toStatementJson(draft, topic, asOfDay(draft.day === "" ? localDay(now) : draft.day, now)),
-    );
+    const asOf = asOfDay(draft.day === "" ? localDay(now) : draft.day, now);
+    field = topic.kind === "attribute" ? "value" : "clauses";
+    const statement = parseStatement({ ...json, asOf });
     checkStatement(statement, { now, history: definition.history });
-    return { statement, words: formatStatement(statement) };
+    return { ...found, statement, words: formatStatement(statement) };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    return { problem: explainProblem(error.code, topic) ?? error.message, isUnfinished: false };
+    if (error.code === "STATEMENT_STALE")
+      return { ...found, errors: { day: "This data provider can't answer for that day. Ask about today." } };
+
+    const isVacuous = error.code === "STATEMENT_VACUOUS";
+    const message = isVacuous ? "The answer would be the same for everyone. Change the values." : error.message;
+    return { ...found, errors: { [field]: message } };
   }
 }
 
-function explainProblem(code: string, topic: Topic): string | undefined {
-  if (code === "STATEMENT_VACUOUS") return "The answer would be the same for everyone. Change the values.";
-  if (code === "STATEMENT_STALE") return "This data provider can't answer for that day. Ask about today.";
-  if (code !== "VALUE_INVALID" || topic.kind !== "attribute") return;
-  const { signed, scale } = topic.attribute;
-  return signed
-    ? `The value is too large, or has more than ${count(scale, "decimal place")}.`
-    : `The value is negative, too large, or has more than ${count(scale, "decimal place")}.`;
+/** A coefficient can have any number of decimal places. */
+const FACTOR: NumberFormat = { unit: "", scale: Number.POSITIVE_INFINITY };
+const POINTS: NumberFormat = { unit: "", scale: 0 };
+
+/** Returns a field's number, or notes in `found` why it has none. */
+function readField(
+  field: StatementField,
+  text: string,
+  format: NumberFormat,
+  found: DraftedStatement,
+): string | undefined {
+  const { value, problem } = parseNumber(text, format);
+  if (text.trim() === "") found.missing[field] = "Enter a number.";
+  else if (problem !== undefined) found.errors[field] = problem;
+  return value;
 }
 
-function isEmpty(text: string): boolean {
-  return text.trim() === "";
-}
-
-function parseNumber(text: string, unit = ""): string {
-  const { value } = readNumber(text, unit);
-  if (value !== undefined) return value;
-  throw new FatalError(
-    "STATEMENT_INVALID",
-    /\d[.,]\d{3}\b/.test(text)
-      ? `“${text}” can be read in two ways. Leave out the thousands separator, or add a zero after the decimals.`
-      : `“${text}” isn't a number. Type only its digits.`,
-  );
-}
-
-function findEmptyField(draft: AskDraft, topic: Topic): string | undefined {
-  if (topic.kind === "attribute") {
-    if (isEmpty(draft.value)) return `Enter a value to compare ${translateLabel(topic.attribute.name)} with.`;
-    if (isRange(draft.relation) && isEmpty(draft.high)) return "Enter the end of the range.";
-    return;
-  }
-  if (draft.clauses.length === 0) return "Add a rule, or use an example.";
-  if (draft.clauses.some(({ atLeast, weight }) => isEmpty(atLeast) || isEmpty(weight))) {
-    return "Enter a minimum and points for each rule.";
-  }
-  return isEmpty(draft.cutoff) ? "Enter how many points are needed for a yes." : undefined;
-}
-
-function toStatementJson(draft: AskDraft, topic: Topic, asOf: number): unknown {
-  if (topic.kind === "attribute") {
-    const { unit } = topic.attribute;
-    const about = { kind: "attribute", attribute: topic.attribute, relation: draft.relation, asOf };
-    return isRange(draft.relation)
-      ? { ...about, low: parseNumber(draft.value, unit), high: parseNumber(draft.high, unit) }
-      : { ...about, value: parseNumber(draft.value, unit) };
-  }
-  return {
-    kind: "scorecard",
-    scorecard: topic.scorecard,
-    clauses: draft.clauses.map(({ coefficients, atLeast, weight }) => ({
-      coefficients: Object.fromEntries(
-        Object.entries(coefficients).flatMap(([name, text]) => (isEmpty(text) ? [] : [[name, parseNumber(text)]])),
-      ),
-      atLeast: parseNumber(atLeast),
-      weight: Number(parseNumber(weight)),
-    })),
-    cutoff: Number(parseNumber(draft.cutoff)),
-    asOf,
+function readComparison(draft: AskDraft, attribute: AttributeDefinition, found: DraftedStatement): object {
+  const read = (field: "value" | "high"): string | undefined => {
+    const value = readField(field, draft[field], attribute, found);
+    const error = value && findRangeError(value, attribute);
+    if (error) found.errors[field] = error;
+    return value;
   };
+
+  const { relation } = draft;
+  const values = isRange(relation) ? { low: read("value"), high: read("high") } : { value: read("value") };
+  return { kind: "attribute", attribute, relation, ...values };
+}
+
+function findRangeError(value: string, attribute: AttributeDefinition): string | undefined {
+  try {
+    encodeValue(value, attribute);
+    return;
+  } catch {
+    const { signed, scale } = attribute;
+    return signed
+      ? `The value is too large, or has more than ${count(scale, "decimal place")}.`
+      : `The value is negative, too large, or has more than ${count(scale, "decimal place")}.`;
+  }
+}
+
+function readScorecard(draft: AskDraft, scorecard: ScorecardDefinition, found: DraftedStatement): object {
+  if (draft.clauses.length === 0) found.missing.clauses = "Add a rule, or use an example.";
+  const sum: NumberFormat = { unit: "", scale: Math.max(...scorecard.fields.map(({ scale }) => scale)) };
+
+  const clauses = draft.clauses.map(({ coefficients, atLeast, weight }, index) => ({
+    coefficients: Object.fromEntries(
+      Object.entries(coefficients)
+        .filter(([, text]) => text.trim() !== "")
+        .map(([name, text]) => [name, readField(`${index}.coefficients.${name}`, text, FACTOR, found)]),
+    ),
+    atLeast: readField(`${index}.atLeast`, atLeast, sum, found),
+    weight: Number(readField(`${index}.weight`, weight, POINTS, found)),
+  }));
+  return { kind: "scorecard", scorecard, clauses, cutoff: Number(readField("cutoff", draft.cutoff, POINTS, found)) };
 }

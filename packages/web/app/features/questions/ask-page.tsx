@@ -1,5 +1,5 @@
 import type { SubjectCard } from "@quorate/sdk/internal/queries";
-import { type ReactNode, useDeferredValue, useEffect, useMemo } from "react";
+import { type ReactNode, useDeferredValue, useEffect, useMemo, useState } from "react";
 import { isAddressEqual } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
@@ -10,7 +10,7 @@ import { useAddressQuery } from "../../lib/location.ts";
 import { Card, Disclosure, ErrorNote, Page, TextField, Wait } from "../../ui/index.ts";
 import { AboutWhom } from "./ask/about-whom.tsx";
 import { ChooseProvider } from "./ask/choose-provider.tsx";
-import { Prepare } from "./ask/prepare.tsx";
+import { findLengthError, Prepare } from "./ask/prepare.tsx";
 import { type AskDraft, emptyDraft, parseDraft } from "./ask-draft.ts";
 import { readCard } from "./card.ts";
 import { NoQueryMarket, UnknownProvider } from "./parts.tsx";
@@ -53,7 +53,7 @@ export default function AskPage(): ReactNode {
 }
 
 function createDemoDraft({ providerUrl, name, birthDate, documentNumber }: DemoPerson): AskDraft {
-  return { ...emptyDraft, providerUrl, name, birthDate, documentNumber, label: `About ${name}`, value: "100000" };
+  return { ...emptyDraft, providerUrl, name, birthDate, documentNumber, value: "100000" };
 }
 
 function useCard(text: string): { readonly card?: SubjectCard; readonly problem?: string } {
@@ -85,10 +85,29 @@ function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskD
   // Encoding a scorecard takes a while, so typing is shown first.
   const shown = useDeferredValue(draft);
   const drafted = useMemo(() => dataset.data && parseDraft(shown, dataset.data.definition), [shown, dataset.data]);
+  // Empty fields are only errors once the button has been pressed.
+  const [isAsked, setAsked] = useState(false);
+  const errors = { ...drafted?.errors, ...(isAsked && drafted?.missing) };
   return (
     <>
       <Card isPlain title="Who is it about?">
-        <AboutWhom draft={draft} update={update} card={card} problem={problem} identifier={dataset.data?.identifier} />
+        <div className="stack">
+          <AboutWhom
+            draft={draft}
+            update={update}
+            card={card}
+            problem={problem}
+            identifier={dataset.data?.identifier}
+            isRequired={isAsked}
+          />
+          <TextField
+            label="Title, only for you"
+            hint="Optional. It's cleared if you change who it's about."
+            error={findLengthError(draft.title)}
+            value={draft.title}
+            onChange={(title) => update({ title })}
+          />
+        </div>
       </Card>
       {provider && <UnknownProvider providerUrl={providerUrl} provider={provider} />}
       <Card isPlain title="What do you want to know?">
@@ -96,17 +115,24 @@ function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskD
           {card === undefined && <ChooseProvider providerUrl={providerUrl} dataset={datasetId} update={update} />}
           {dataset.isLoading ? <Wait>Asking the data provider what it can answer</Wait> : undefined}
           {dataset.error && <ErrorNote error={dataset.error} onRetry={() => void dataset.refetch()} />}
-          {dataset.data && <StatementForm draft={draft} update={update} definition={dataset.data.definition} />}
+          {dataset.data && (
+            <StatementForm draft={draft} update={update} errors={errors} definition={dataset.data.definition} />
+          )}
           <TextField
             label="Your name"
             hint="Optional. They see it when they decide."
+            error={findLengthError(draft.askerName)}
             value={draft.askerName}
             onChange={(askerName) => update({ askerName })}
           />
-          <Disclosure title="More options">
+          <Disclosure title="More options" isOpenAtFirst={draft.day !== ""}>
             <div className="grid-3">
-              <DayField draft={draft} update={update} history={dataset.data?.definition.history === true} />
-              <TextField label="Title, only for you" value={draft.label} onChange={(label) => update({ label })} />
+              <DayField
+                draft={draft}
+                update={update}
+                errors={errors}
+                history={dataset.data?.definition.history === true}
+              />
             </div>
           </Disclosure>
         </div>
@@ -120,6 +146,8 @@ function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskD
         drafted={drafted}
         isLoading={dataset.isLoading}
         isTyping={shown !== draft}
+        isAsked={isAsked}
+        setAsked={setAsked}
       />
     </>
   );

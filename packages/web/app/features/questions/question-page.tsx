@@ -1,15 +1,16 @@
-import type { ConsentFile } from "@quorate/sdk/internal/queries";
+import type { ConsentFile, NamedPerson } from "@quorate/sdk/internal/queries";
 import { lazy, type ReactNode, Suspense, useEffect } from "react";
 import { type Hex, isHex } from "viem";
 import { Redirect, useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";
 import { useSetting } from "../../data/settings.ts";
+import { describePerson } from "../../parts/person-words.ts";
 import { formatStoredStatement } from "../../parts/statements.ts";
 import { useNews } from "../../parts/use-news.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Empty, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
-import { checkSetting, getTitle, type OwnCheck } from "./check/stored.ts";
+import { checkSetting, describeCheck, type OwnCheck } from "./check/stored.ts";
 import { consentSetting } from "./consent-file.ts";
 import { NoQueryMarket, QuestionText, UnknownProvider } from "./parts.tsx";
 import { About } from "./question/about.tsx";
@@ -39,14 +40,16 @@ export default function QuestionPage(): ReactNode {
 
 function Frame({
   question,
-  label = question?.record.label,
+  title: ownTitle = question?.title,
+  about = question?.record.about,
   children,
 }: {
   readonly question?: OwnQuestion;
-  readonly label?: string | undefined;
+  readonly title?: string | undefined;
+  readonly about?: NamedPerson | undefined;
   readonly children: ReactNode;
 }): ReactNode {
-  const title = label || "Your question";
+  const title = ownTitle || (about === undefined ? "Your question" : `About ${about.name}`);
   const stage = question?.view.stage;
   const failure = stage === "overdue" || stage === "expired" ? "failed" : undefined;
   const ending = stage === "answered" ? "done" : failure;
@@ -55,6 +58,7 @@ function Frame({
     <Page
       width="narrow"
       title={title}
+      lead={ownTitle && about ? describePerson(about) : undefined}
       tab={news.tab}
       actions={
         <>
@@ -89,7 +93,7 @@ function Check({ id }: { readonly id: string }): ReactNode {
   if ("queryId" in check) return <Redirect to={`/questions/${check.queryId}`} replace />;
 
   return (
-    <Frame label={getTitle(check.form)}>
+    <Frame {...describeCheck(check.form)}>
       <Suspense>
         <Waiting check={check} />
       </Suspense>

@@ -1,14 +1,16 @@
+import type { NamedPerson } from "@quorate/sdk/internal/queries";
 import type { ReactNode } from "react";
 import { type OwnQuestion, useOwnQuestions } from "../../connection/asker.ts";
 import { AddressName, Amount, useSession } from "../../connection/index.ts";
 import { useSetting } from "../../data/settings.ts";
 import { formatInteger } from "../../lib/format.ts";
 import { useChainTime } from "../../market/index.ts";
+import { describePerson } from "../../parts/person-words.ts";
 import { formatStoredStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, ErrorNote, Page, Relative, Wait } from "../../ui/index.ts";
 import { useOpenChecks, useReply } from "./check/hooks.ts";
-import { getTitle, type OpenCheck } from "./check/stored.ts";
+import { describeCheck, type OpenCheck } from "./check/stored.ts";
 import { consentSetting } from "./consent-file.ts";
 import { Deadline, NoQueryMarket } from "./parts.tsx";
 import styles from "./questions.module.css";
@@ -82,6 +84,21 @@ function Own(): ReactNode {
   );
 }
 
+function Names({
+  title,
+  about,
+}: {
+  readonly title: string | undefined;
+  readonly about: NamedPerson | undefined;
+}): ReactNode {
+  return (
+    <>
+      {title && <span>{title}</span>}
+      {about && <span>{describePerson(about)}</span>}
+    </>
+  );
+}
+
 function CheckRow({ check }: { readonly check: OpenCheck }): ReactNode {
   const { started, statement, form } = check;
   const { data: status = "pending" } = useReply(check, { wait: false });
@@ -93,14 +110,15 @@ function CheckRow({ check }: { readonly check: OpenCheck }): ReactNode {
         <Badge tone={tone}>{title}</Badge>
       </div>
       <div className="row soft small">
-        <span>{getTitle(form)}</span>
+        <Names {...describeCheck(form)} />
         {status === "pending" && <Deadline at={started.deadline} />}
       </div>
     </li>
   );
 }
 
-function Row({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
+function Row({ question }: { readonly question: OwnQuestion }): ReactNode {
+  const { record, view } = question;
   const now = useChainTime();
   const consent = useSetting(consentSetting(view.queryId));
   const { title, tone } = view.stage === "prepared" && consent.value ? replyBadges.agreed : stageBadges[view.stage];
@@ -116,7 +134,7 @@ function Row({ question: { record, view } }: { readonly question: OwnQuestion })
         )}
       </div>
       <div className="row soft small">
-        {view.label === undefined ? undefined : <span>{view.label}</span>}
+        <Names title={question.title} about={record.about} />
         <AddressName address={view.provider} />
         {view.price === undefined ? undefined : <Amount value={view.price} token={record.offer.token} />}
         <Relative at={Math.floor(view.createdAt / 1000)} now={now} />

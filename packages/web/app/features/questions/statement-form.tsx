@@ -2,11 +2,12 @@ import { localDay } from "@quorate/core/internal";
 import { AS_OF_TOLERANCE_S, asOfDay, type DatasetDefinition, type ScorecardDefinition } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { translateLabel } from "../../parts/statements.ts";
-import { Button, Select, TextField } from "../../ui/index.ts";
+import { Button, Note, Select, TextField } from "../../ui/index.ts";
 import {
   type ClauseDraft,
   createExampleClauses,
   type DraftProps,
+  type FieldErrors,
   isRange,
   listTopics,
   relations,
@@ -16,12 +17,15 @@ import styles from "./questions.module.css";
 const MAX_CLAUSES = 4;
 const DAY_S = 86_400;
 
+type FormProps = DraftProps & { readonly errors: FieldErrors };
+
 /** Fields for a statement about what a dataset defines. */
 export function StatementForm({
   draft,
   update,
+  errors,
   definition,
-}: DraftProps & { readonly definition: DatasetDefinition }): ReactNode {
+}: FormProps & { readonly definition: DatasetDefinition }): ReactNode {
   const topics = listTopics(definition);
   const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
   if (topic === undefined) return;
@@ -40,7 +44,7 @@ export function StatementForm({
     return (
       <>
         {about}
-        <Scorecard scorecard={topic.scorecard} draft={draft} update={update} />
+        <Scorecard scorecard={topic.scorecard} draft={draft} update={update} errors={errors} />
       </>
     );
   }
@@ -49,6 +53,7 @@ export function StatementForm({
     <TextField
       label={label}
       value={draft[name]}
+      error={errors[name]}
       onChange={(text) => update({ [name]: text })}
       inputMode="decimal"
       {...(unit === "" ? {} : { unit })}
@@ -73,7 +78,7 @@ export function StatementForm({
 }
 
 /** The statement's date. It must be within a day of today, unless the dataset has history. */
-export function DayField({ draft, update, history }: DraftProps & { readonly history: boolean }): ReactNode {
+export function DayField({ draft, update, errors, history }: FormProps & { readonly history: boolean }): ReactNode {
   const now = Math.floor(Date.now() / 1000);
   const today = localDay(now);
   if (history) {
@@ -82,6 +87,7 @@ export function DayField({ draft, update, history }: DraftProps & { readonly his
         label="On which day?"
         hint="Today or earlier."
         type="date"
+        error={errors.day}
         value={draft.day === "" ? today : draft.day}
         onChange={(day) => update({ day: day === today ? "" : day })}
       />
@@ -90,6 +96,7 @@ export function DayField({ draft, update, history }: DraftProps & { readonly his
   return (
     <Select
       label="On which day?"
+      error={errors.day}
       value={draft.day === "" ? today : draft.day}
       onChange={(day) => update({ day: day === today ? "" : day })}
       options={[
@@ -101,7 +108,12 @@ export function DayField({ draft, update, history }: DraftProps & { readonly his
   );
 }
 
-function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scorecard: ScorecardDefinition }): ReactNode {
+function Scorecard({
+  scorecard,
+  draft,
+  update,
+  errors,
+}: FormProps & { readonly scorecard: ScorecardDefinition }): ReactNode {
   const { clauses } = draft;
   const replace = (index: number, change: Partial<ClauseDraft>): void =>
     update({ clauses: clauses.map((clause, n) => (n === index ? { ...clause, ...change } : clause)) });
@@ -138,6 +150,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
                 hint={field.unit === "" ? "empty means 0" : `in ${field.unit}, empty means 0`}
                 inputMode="decimal"
                 value={clause.coefficients[field.name] ?? ""}
+                error={errors[`${index}.coefficients.${field.name}`]}
                 onChange={(text) => replace(index, { coefficients: { ...clause.coefficients, [field.name]: text } })}
               />
             ))}
@@ -145,6 +158,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
               label="adds up to at least"
               inputMode="decimal"
               value={clause.atLeast}
+              error={errors[`${index}.atLeast`]}
               onChange={(text) => replace(index, { atLeast: text })}
             />
             <TextField
@@ -152,11 +166,17 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
               unit="points"
               inputMode="numeric"
               value={clause.weight}
+              error={errors[`${index}.weight`]}
               onChange={(weight) => replace(index, { weight })}
             />
           </div>
         </section>
       ))}
+      {errors.clauses && (
+        <Note tone="warn">
+          <p>{errors.clauses}</p>
+        </Note>
+      )}
       <div className="row">
         <Button
           isSmall
@@ -175,6 +195,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
         unit="points"
         inputMode="numeric"
         value={draft.cutoff}
+        error={errors.cutoff}
         onChange={(cutoff) => update({ cutoff })}
         hint="If each rule gives one point, enter the number of rules to require them all."
       />

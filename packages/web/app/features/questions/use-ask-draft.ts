@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { readDrafts, writeDrafts } from "../../data/drafts.ts";
 import { ownForm } from "../../data/tab-forms.ts";
-import { type AskDraft, emptyDraft } from "./ask-draft.ts";
+import { type AskDraft, changeDraft, emptyDraft, readDraft } from "./ask-draft.ts";
 
 /**
  * Reads this tab's draft of a question.
@@ -11,11 +11,7 @@ import { type AskDraft, emptyDraft } from "./ask-draft.ts";
 async function readAskDraft(): Promise<AskDraft> {
   const form = await ownForm("ask");
   const [stored] = await readDrafts([form]);
-  const draft = { ...emptyDraft, ...(stored as Partial<AskDraft> | undefined) };
-
-  // A stored draft may have other ways to leave out the ID details.
-  const card = draft.card.trim();
-  return { ...draft, card, identity: card !== "" && draft.identity === "nobody" ? "nobody" : "papers" };
+  return readDraft(stored ?? {});
 }
 
 /**
@@ -61,7 +57,7 @@ export function useAskDraft(): AskDraftState {
 
   const update = useCallback(
     (change: Partial<AskDraft>) => {
-      const next = { ...latest.current, ...change };
+      const next = changeDraft(latest.current, change);
       show(next);
       // The form still works if the draft can't be saved.
       void writeAskDraft(next).catch(() => {});

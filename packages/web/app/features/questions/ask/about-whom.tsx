@@ -17,8 +17,9 @@ const identities = [
 /** The person's ID details. `identifier` is the kind of number that the data provider holds. */
 export function AboutWhom({
   identifier,
+  isRequired,
   ...props
-}: CardProps & { readonly identifier: string | undefined }): ReactNode {
+}: CardProps & { readonly identifier: string | undefined; readonly isRequired: boolean }): ReactNode {
   const { draft, update } = props;
   const { name, birthDate, documentNumber } = draft;
   return (
@@ -26,7 +27,7 @@ export function AboutWhom({
       {draft.card === "" ? undefined : <FromCard {...props} />}
       {draft.identity === "papers" && (
         <>
-          <IdentityFields papers={{ name, birthDate, documentNumber }} onChange={update} />
+          <IdentityFields papers={{ name, birthDate, documentNumber }} onChange={update} isRequired={isRequired} />
           <p className="soft small">
             {identifier === undefined
               ? "Copy these from an ID that you've seen."

@@ -11,12 +11,17 @@ import { type ReactNode, useEffect, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { count } from "../../../lib/format.ts";
-import { findIdentityProblem } from "../../../parts/identity-fields.tsx";
+import { isValidIdentity } from "../../../parts/identity-fields.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
-import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";
+import { type AskDraft, type DraftedStatement, listTopics, parseDraft } from "../ask-draft.ts";
 import { useCheckSession } from "../check/hooks.ts";
 import type { CheckSession } from "../check/workflow.ts";
 import { NeedsWallet, Price, QuestionText, useCanSign } from "../parts.tsx";
+
+/** The error of a name or title that is too long. */
+export function findLengthError(text: string): string | undefined {
+  return text.length > MAX_QUERY_LABEL ? `Shorten it to ${MAX_QUERY_LABEL} characters.` : undefined;
+}
 
 /** What is missing before a question can be prepared, in words. */
 function findMissing(
@@ -29,14 +34,15 @@ function findMissing(
   if (card === undefined && draft.card !== "") return "Their link doesn't work here. You can ask without it.";
   if (providerUrl === "") return "This network lists no data provider. Ask whoever runs this site to add one.";
   if (dataset === undefined || drafted === undefined) return "The data provider isn't answering. Try again later.";
-  if (drafted.statement === undefined) return drafted.problem;
+  if (listTopics(dataset.definition).length === 0) return "This data provider has nothing to ask about.";
   if (card && (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset)) {
     return "Their link doesn't match the data provider at its web address. Ask them for a new one.";
   }
-  if (draft.askerName.length > MAX_QUERY_LABEL || draft.label.length > MAX_QUERY_LABEL) {
-    return `Shorten your name and the title to ${MAX_QUERY_LABEL} characters.`;
-  }
-  return draft.identity === "papers" ? findIdentityProblem(draft) : undefined;
+
+  const isPersonValid = draft.identity === "nobody" || isValidIdentity(draft);
+  const isTooLong = [draft.askerName, draft.title].some(findLengthError);
+  const isValid = drafted.statement !== undefined && isPersonValid && !isTooLong;
+  return isValid ? undefined : "Correct the marked fields above.";
 }
 
 type Terms = Pick<RequestConsentParameters, "providerUrl" | "token" | "maxPrice" | "askerName"> & {
@@ -58,7 +64,7 @@ async function ask(
 
   const { name, birthDate, documentNumber } = draft;
   const papers = draft.identity === "papers" ? { name, birthDate, documentNumber } : undefined;
-  const label = draft.label.trim() || undefined;
+  const label = draft.title.trim() || undefined;
   const { requestConsent } = await import("../workflow.ts");
   const { queryId } = await requestConsent(session.client, { ...terms, card, papers, label });
   return queryId;
@@ -74,6 +80,8 @@ export function Prepare({
   drafted,
   isLoading,
   isTyping,
+  isAsked,
+  setAsked,
 }: {
   readonly draft: AskDraft;
   readonly discard: () => Promise<void>;
@@ -85,10 +93,12 @@ export function Prepare({
   readonly isLoading: boolean;
   /** `drafted` hasn't caught up with `draft` yet. */
   readonly isTyping: boolean;
+  /** The last press found something missing. */
+  readonly isAsked: boolean;
+  readonly setAsked: (isAsked: boolean) => void;
 }): ReactNode {
   const session = useCheckSession();
   const canSign = useCanSign();
-  const [isAsked, setAsked] = useState(false);
   const missing = findMissing(draft, providerUrl, card, dataset, drafted);
   const circuit = drafted?.statement?.kind === "scorecard" ? "scorecard" : "sealed-answer";
   const offer = dataset === undefined ? undefined : findOffer(dataset, circuit);
@@ -113,13 +123,19 @@ export function Prepare({
   });
   // A press waits until it's known whether anything is missing.
   const [isPressed, setPressed] = useState(false);
+  const [refusedPresses, setRefusedPresses] = useState(0);
   const { mutate } = preparing;
   useEffect(() => {
     if (!isPressed || isLoading || isTyping) return;
     setPressed(false);
     setAsked(missing !== undefined);
     if (missing === undefined) mutate();
-  }, [isPressed, isLoading, isTyping, missing, mutate]);
+    else setRefusedPresses((presses) => presses + 1);
+  }, [isPressed, isLoading, isTyping, missing, mutate, setAsked]);
+  // The field with the error may be off screen.
+  useEffect(() => {
+    if (refusedPresses > 0) document.querySelector<HTMLElement>("main [data-invalid] :is(input, button)")?.focus();
+  }, [refusedPresses]);
   // Typing takes a waiting press back, or it would submit a half-typed field.
   useEffect(() => {
     if (!isPressed) return;
@@ -129,7 +145,7 @@ export function Prepare({
   }, [isPressed]);
   const needsSignature = card === undefined && dataset?.consentPage?.needsSignature;
   const isBusy = isPressed || preparing.isPending;
-  const problem = (isAsked && !isLoading && missing) || (drafted?.isUnfinished === false && drafted.problem);
+  const problem = isAsked && !isLoading && missing;
   return (
     <Card>
       <div className="stack">
@@ -154,7 +170,14 @@ export function Prepare({
             <Button kind="primary" isDisabled={isBusy} onPress={() => setPressed(true)}>
               Ask for consent
             </Button>
-            <Button kind="quiet" isDisabled={isBusy} onPress={() => void discard()}>
+            <Button
+              kind="quiet"
+              isDisabled={isBusy}
+              onPress={() => {
+                setAsked(false);
+                void discard();
+              }}
+            >
               Clear the form
             </Button>
             {(isPressed && isLoading) || preparing.isPending ? (

@@ -1,17 +1,18 @@
-// Checks that wait for a person. With their consent, a check becomes an ordinary question, which keeps only a title.
+// Checks that wait for a person. With their consent, a check becomes an ordinary question, which keeps no document number.
 
 import type { Statement } from "@quorate/proofs/internal";
 import type { StartedCheck } from "@quorate/sdk/internal/checks";
-import { MAX_QUERY_LABEL } from "@quorate/sdk/internal/queries";
+import { type NamedPerson, toNamedPerson } from "@quorate/sdk/internal/queries";
 import type { Hex } from "viem";
 import { listSettings } from "../../../data/values.ts";
-import type { AskDraft } from "../ask-draft.ts";
+import { type AskDraft, readDraft } from "../ask-draft.ts";
 
 /** A check without a consent. */
 export type OpenCheck = {
   readonly version: 1;
   readonly started: StartedCheck;
   readonly statement: Statement;
+  /** Read it with {@link describeCheck} or `readDraft`, since an earlier release may have stored it. */
   readonly form: AskDraft;
   /** In Unix milliseconds. */
   readonly createdAt: number;
@@ -32,7 +33,7 @@ export async function listOpenChecks(networkKey: string): Promise<readonly OpenC
   return checks.filter((check) => "started" in check).sort((a, b) => b.createdAt - a.createdAt);
 }
 
-/** A check's title. By default it names the person, since many may get the same question. */
-export function getTitle({ label, name }: AskDraft): string {
-  return label.trim() || `About ${name.trim()}`.slice(0, MAX_QUERY_LABEL);
+/** Whom a check is about, and the asker's title for it. */
+export function describeCheck(form: AskDraft): { readonly about: NamedPerson; readonly title: string | undefined } {
+  return { about: toNamedPerson(form), title: readDraft(form).title.trim() || undefined };
 }

@@ -2,7 +2,7 @@ import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-hash-location";
 import { useSession } from "../../../connection/index.ts";
-import { formatDay } from "../../../lib/format.ts";
+import { formatBirthDate } from "../../../parts/person-words.ts";
 import { LinkCode } from "../../../parts/shared-link.tsx";
 import { formatStatement } from "../../../parts/statements.ts";
 import { CopyTextButton } from "../../../ui/copy-text-button.tsx";
@@ -50,7 +50,7 @@ export default function Waiting({ check }: { readonly check: OpenCheck }): React
       <Facts
         rows={[
           ["Name", form.name],
-          ["Birth date", formatDay(Date.parse(form.birthDate) / 1000)],
+          ["Birth date", formatBirthDate(form.birthDate)],
           ["Document number", form.documentNumber],
         ]}
       />

@@ -15,7 +15,7 @@ import { writeValues } from "../../../data/values.ts";
 import { spending } from "../../../market/index.ts";
 import type { AskDraft } from "../ask-draft.ts";
 import { consentSetting } from "../consent-file.ts";
-import { checkSetting, getTitle, type OpenCheck, type OwnCheck } from "./stored.ts";
+import { checkSetting, describeCheck, type OpenCheck, type OwnCheck } from "./stored.ts";
 
 /** What checks need from the session. */
 export type CheckSession = { readonly client: QueryClient; readonly relays: RelayClient; readonly networkKey: string };
@@ -66,8 +66,8 @@ export async function erase(session: CheckSession, { started: { id }, form }: Op
 
 function toCheckClient({ client, relays }: CheckSession, form: AskDraft): Parameters<typeof eraseCheck>[0] {
   const { queryStore } = client;
-  // The SDK labels a check's query with the check's ID, but here a label is the page's title.
-  const label = getTitle(form);
+  // The SDK labels a check's query with the check's ID, and keeps no name. The page needs a title and a name.
+  const { about, title } = describeCheck(form);
 
   return {
     ...client,
@@ -78,7 +78,7 @@ function toCheckClient({ client, relays }: CheckSession, form: AskDraft): Parame
     ownApp: new URL(".", document.baseURI).href,
     relays,
     sending: (send, key) => spending(key, send),
-    queryStore: { ...queryStore, put: (record) => queryStore.put({ ...record, label }) },
+    queryStore: { ...queryStore, put: (record) => queryStore.put({ ...record, about, label: title }) },
     checkStore: {
       get: (key) => readSetting<string>(recordSetting(key)),
       put: (key, text) => writeSetting(recordSetting(key), text),

@@ -9,11 +9,12 @@ import type { QueryRecord } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-hash-location";
+import { toTypedNumber } from "../../../lib/parse-number.ts";
 import { Button, ErrorNote } from "../../../ui/index.ts";
 import { emptyDraft } from "../ask-draft.ts";
 import { writeAskDraft } from "../use-ask-draft.ts";
 
-/** Fills in the form with the same question. */
+/** Fills in the form with the same question. Its title stays behind, since the next one may be about someone else. */
 export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
   const again = useMutation({
     mutationFn: async () => {
@@ -24,10 +25,10 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
         ...toDraft(parseStatement(record.statement)),
         providerUrl,
         dataset,
+        ...record.about,
         // A check needs ID details.
         ...(person === 0n && { card: JSON.stringify(toJson(card)), identity: "nobody" }),
         askerName: record.askerName ?? "",
-        label: record.label ?? "",
       });
       navigate("/ask");
     },
@@ -51,8 +52,10 @@ function toDraft(statement: Statement): Partial<typeof emptyDraft> {
     return {
       topic,
       clauses: statement.clauses.map(({ coefficients, atLeast, weight }) => ({
-        coefficients,
-        atLeast,
+        coefficients: Object.fromEntries(
+          Object.entries(coefficients).map(([name, factor]) => [name, toTypedNumber(factor)]),
+        ),
+        atLeast: toTypedNumber(atLeast),
         weight: String(weight),
       })),
       cutoff: String(statement.cutoff),
@@ -60,6 +63,6 @@ function toDraft(statement: Statement): Partial<typeof emptyDraft> {
   }
   const values = statement satisfies AttributeStatement;
   return "low" in values
-    ? { topic, relation: values.relation, value: values.low, high: values.high }
-    : { topic, relation: values.relation, value: values.value };
+    ? { topic, relation: values.relation, value: toTypedNumber(values.low), high: toTypedNumber(values.high) }
+    : { topic, relation: values.relation, value: toTypedNumber(values.value) };
 }

@@ -2,6 +2,7 @@ import { describeKeyRisk } from "@quorate/receipt-check/internal/verdict";
 import type { ReactNode } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName } from "../../../connection/index.ts";
+import { formatBirthDate } from "../../../parts/person-words.ts";
 import { Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import styles from "../questions.module.css";
 import { useAnswer } from "../use-answer.ts";
@@ -22,6 +23,7 @@ export function Answered({ record, view, statement }: OwnQuestion & { readonly s
             <span className={data.answer ? styles.yes : styles.no}>{word}</span>
             {rest}
           </p>
+          <p>{describeOwner(record)}</p>
           {data.keyRisk && (
             <Note tone="warn">
               <p>{describeKeyRisk(data.keyRisk)}</p>
@@ -40,11 +42,6 @@ export function Answered({ record, view, statement }: OwnQuestion & { readonly s
             </Note>
           )}
           <ul className="stack-tight soft small">
-            <li>
-              {record.person === 0n
-                ? "The record belongs to the owner of the link. You didn't compare ID details."
-                : "The record belongs to the person whose ID you saw."}
-            </li>
             <li>The proof can't tell if the record itself is true. For that you trust the data provider.</li>
             <li>The public sees only that you asked this data provider something, and when.</li>
           </ul>
@@ -53,4 +50,13 @@ export function Answered({ record, view, statement }: OwnQuestion & { readonly s
       <Receipt record={record} />
     </>
   );
+}
+
+function describeOwner({ about, person, askerName }: OwnQuestion["record"]): string {
+  if (about !== undefined)
+    return `The record belongs to ${about.name}, born ${formatBirthDate(about.birthDate)}, whose ID you saw.`;
+  if (askerName === "yourself") return "The record is your own.";
+  return person === 0n
+    ? "The record belongs to the owner of the link. You didn't compare ID details."
+    : "The record belongs to the person whose ID you saw. To confirm who that is, check the receipt with their ID details.";
 }

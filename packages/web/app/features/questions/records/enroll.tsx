@@ -1,7 +1,7 @@
 import { parseEnrollmentCode, type SubjectClient } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { emptyIdentity, findIdentityProblem, IdentityFields } from "../../../parts/identity-fields.tsx";
+import { emptyIdentity, IdentityFields, isValidIdentity } from "../../../parts/identity-fields.tsx";
 import { Button, ErrorNote, TextField, Wait } from "../../../ui/index.ts";
 
 /** Binds the records behind a provider's code to the subject's key. */
@@ -15,7 +15,7 @@ export function Enroll({
   const [code, setCode] = useState("");
   const [papers, setPapers] = useState(emptyIdentity);
   const hasIdentity = Object.values(papers).some((text) => text !== "");
-  const problem = hasIdentity ? findIdentityProblem(papers) : undefined;
+  const isIncomplete = hasIdentity && !isValidIdentity(papers);
   const enrolling = useMutation({
     mutationFn: (isNew: boolean) =>
       subject.enrol(isNew ? { code: parseEnrollmentCode(code), ...(hasIdentity ? { papers } : {}) } : {}),
@@ -35,11 +35,15 @@ export function Enroll({
         hint="Spaces, dashes and lower case are fine. It works once."
       />
       <IdentityFields papers={papers} onChange={setPapers} />
-      <p className="soft small">{problem ?? "If you showed your ID to get the code, type its details too."}</p>
+      <p className="soft small">
+        {isIncomplete
+          ? "Type the name, birth date and document number exactly as they're written on the ID."
+          : "If you showed your ID to get the code, type its details too."}
+      </p>
       <div className="row">
         <Button
           kind="primary"
-          isDisabled={code.trim().length < 8 || problem !== undefined || enrolling.isPending}
+          isDisabled={code.trim().length < 8 || isIncomplete || enrolling.isPending}
           onPress={() => enrolling.mutate(true)}
         >
           Link my records
