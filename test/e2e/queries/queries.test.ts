@@ -370,7 +370,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       assert.doesNotMatch(request, /"k"/, "the answer key stays with the lender");
       assert.match(
         String((await quorate(["query", "status"], lender)).stdout),
-        /prepared .*\n {2}Next: .*query ask 0x\w+ --consent/,
+        /prepared .*\n {2}About: SAMPLE, Ada, born 1990-05-17\n {2}Next: .*query ask 0x\w+ --consent/,
       );
       const consent = ["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"];
       const unconfirmed = await quorate(consent.slice(0, -1), applicant);

@@ -55,6 +55,9 @@ describe("the README's examples", { concurrency: true }, () => {
   });
 
   test("an income question is answered with a verified proof", async () => {
-    assert.match(await run(readExample("question")), /^True: annual income is at least 100.*\nThe proof is verified/);
+    assert.match(
+      await run(readExample("question")),
+      /^True: annual income is at least 100.*\nThe proof is verified.*\nIt's about Alex Above, born 1990-01-01/,
+    );
   });
 });
