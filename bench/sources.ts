@@ -10,7 +10,7 @@ import { startWebMarket } from "../test/e2e/web/support/local-market.ts";
 import type { Job } from "../test/e2e/web/support/payroll.ts";
 import { getCpuSeconds } from "./lib/latency.ts";
 import { pickSize, readBenchOptions } from "./lib/options.ts";
-import { startPayroll, writeExport } from "./lib/payroll.ts";
+import { MAPPING, startPayroll, writeExport } from "./lib/payroll.ts";
 
 const USAGE = `usage: npm run bench -- sources [options]
 
@@ -23,24 +23,6 @@ jobs. Shows the seconds of each step, and the server's processor time and peak m
   --json        one line of JSON last`;
 
 const SECOND_JOB_EVERY = 50;
-const MAPPING = {
-  version: 1,
-  subject: { column: "employee" },
-  papers: {
-    name: { column: "name" },
-    birthDate: { column: "birth date" },
-    documentNumber: { column: "document number" },
-  },
-  records: [
-    {
-      attribute: "annual income",
-      value: { column: "annual income" },
-      validFrom: "2026-01-01",
-      validUntil: "9999-12-31",
-      budget: 20,
-    },
-  ],
-};
 
 const options = readBenchOptions(USAGE, {
   people: { type: "string" },

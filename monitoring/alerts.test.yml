@@ -27,8 +27,6 @@ tests:
       - { series: 'quorate_domain_questions{phase="answered",instance="well"}', values: 0+1x30 }
       - { series: 'quorate_domain_questions{phase="proven",instance="ill"}', values: 2x30 }
       - { series: 'quorate_domain_questions{phase="answered",instance="ill"}', values: 5x30 }
-      - { series: 'quorate_domain_people_missing{dataset="payroll",instance="well"}', values: 2x10 0x19 }
-      - { series: 'quorate_domain_people_missing{dataset="payroll",instance="ill"}', values: 2x30 }
       - { series: 'quorate_domain_records_expiring{dataset="payroll",instance="well"}', values: 2x10 0x19 }
       - { series: 'quorate_domain_records_expiring{dataset="payroll",instance="ill"}', values: 2x30 }
       - { series: 'quorate_domain_records_expired{dataset="payroll",instance="well"}', values: 2x10 0x19 }
@@ -43,7 +41,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - { labels: '{instance="ill"}', value: 14 }
+          - { labels: '{instance="ill"}', value: 13 }
 
   - name: a leader and its standby raise no alert, even when they swap
     interval: 1m

@@ -91,14 +91,6 @@ groups:
           summary: "{{ $labels.instance }} has open questions and answers none"
           description: "Look at its log for the prover and for transactions. Each question that expires costs its bond."
 
-      - alert: QuoratePeopleMissing
-        expr: quorate_domain_people_missing > 0
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} still answers about {{ $value }} people who were missing from the last import of {{ $labels.dataset }}"
-          description: "Import once with --lists everyone to end their records, or with --lists changes to keep them. If you have several employers' files, import each with --source instead."
-
       - alert: QuorateRecordsExpiring
         expr: quorate_domain_records_expiring > 0
         labels:
@@ -113,7 +105,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} gives no answers from {{ $value }} expired records in {{ $labels.dataset }}"
-          description: "Import a current export of everyone, or of each late source. If you have several employers' files, give each its own --source, or one ends the others' records."
+          description: "Import a current export of everyone, or of each late source."
 
       - alert: QuorateRecordsEnding
         expr: quorate_domain_records_ending > 0

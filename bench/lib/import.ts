@@ -25,7 +25,7 @@ const mapping = {
   subject: { column: "id" },
   papers: { name: { column: "name" }, birthDate: { column: "born" }, documentNumber: { column: "passport" } },
   records: [
-    { attribute: "income", value: { column: "income" }, validFrom: "2026-01-01", validUntil: "2026-12-31", budget: 20 },
+    { attribute: "income", value: { column: "income" }, validFrom: "2026-01-01", validUntil: "9999-12-31", budget: 20 },
   ],
 };
 

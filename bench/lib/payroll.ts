@@ -31,6 +31,27 @@ const INCOME = { name: "annual income", unit: "USD", scale: 0, signed: false, de
 const DEFINITION = { version: 1, name: "payroll", history: false, attributes: [INCOME], scorecards: [] };
 const HEADER = "employee,name,birth date,document number,annual income";
 
+/** The mapping of {@link writeExport}'s files. */
+export const MAPPING: object = {
+  version: 1,
+  columns: {},
+  subject: { column: "employee" },
+  papers: {
+    name: { column: "name" },
+    birthDate: { column: "birth date" },
+    documentNumber: { column: "document number" },
+  },
+  records: [
+    {
+      attribute: "annual income",
+      value: { column: "annual income" },
+      validFrom: "2026-01-01",
+      validUntil: "9999-12-31",
+      budget: 20,
+    },
+  ],
+};
+
 /** Starts it with these people, or with what a function imports. As with an HTTPS URL, it tells visitors apart by `X-Forwarded-For`. */
 export async function startPayroll(
   market: WebMarket,
@@ -53,12 +74,15 @@ export async function startPayroll(
   const url = `http://127.0.0.1:${port}`;
   const [{ verifier }] = JSON.parse(readFileSync(join(market.folder, "payroll/domain.json"), "utf8")).offers;
   writeFileSync(join(cwd, "payroll.json"), JSON.stringify(DEFINITION));
+  writeFileSync(join(cwd, "mapping.json"), JSON.stringify(MAPPING));
   const terms = `--name Payroll --port ${port} --verifier sealed-answer=${verifier}`;
   const { settings } = await run(`data-provider setup payroll.json ${terms} --yes`);
 
   const importJobs: Payroll["import"] = async (listed, source) => {
-    const flags = source === undefined ? "" : ` --source ${source.name} --as-of ${source.asOf}`;
-    await run(`data-provider import ${basename(writeExport(cwd, listed))}${flags} --yes`);
+    const file = basename(writeExport(cwd, listed));
+    const named = source === undefined ? "" : ` --source ${source.name}`;
+    const asOf = source?.asOf ?? new Date().toISOString().slice(0, 10);
+    await run(`data-provider import ${file}${named} --mapping mapping.json --as-of ${asOf} --yes`);
   };
   const stored = JSON.parse(readFileSync(settings, "utf8"));
   if (typeof jobs === "function") {

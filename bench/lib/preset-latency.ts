@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChainProfile } from "@quorate/chain/internal";
 import { FormBrowser } from "../../packages/domain/src/testing/form-browser.ts";
-import { startDataProvider } from "../../test/e2e/presets/data-provider.ts";
+import { importPayroll, startDataProvider } from "../../test/e2e/presets/data-provider.ts";
 import { launchMarket } from "../../test/e2e/presets/market.ts";
 import { type Member, runJson } from "../../test/e2e/presets/member.ts";
 import { packOnce } from "../../test/integration/pack/packed.ts";
@@ -32,7 +32,7 @@ export async function measurePresetLatency(preset: ChainProfile, count: number):
   const url = await startDataProvider(market.chain, employer, [lender]);
   const rows = Array.from({ length: count }, (_, index) => `applicant-${index},950`);
   employer.write("payroll.csv", ["employee,income", "E-1,950", ...rows].join("\n"));
-  await employer.run("data-provider import payroll.csv --yes");
+  await importPayroll(employer);
 
   const checks: number[] = [];
   for (let index = 0; index < count; index++) checks.push(await timeCheck(lender, employer, url, index));

@@ -116,8 +116,12 @@ export async function joinAsDataProvider({ link }: Launched, member: Member): Pr
   const url = await findUrl();
   writeRecords(member);
 
-  const role = `--data-provider payroll.json --records payroll.csv --name ${member.name} --url ${url}`;
+  const role = `--data-provider payroll.json --name ${member.name} --url ${url}`;
   await member.run(`quorate join ${link} --rpc $RPC ${role} --no-start --yes`);
+  await member.run(
+    "quorate data-provider mapping payroll.csv --attribute income > mapping.json; " +
+      "quorate data-provider import payroll.csv --mapping mapping.json --as-of $(date -u +%F) --yes",
+  );
 
   const process = member.start("data-provider start");
   await process.waitFor(/Answering at/);

@@ -27,27 +27,27 @@ export const QUERY_MODULES: GuardModules = {
   leavers: {
     package: "domain",
     sources: [
-      "internal/{several-records,sums}.ts",
-      "internal/import/{erased-people,missing-people}.ts",
-      "internal/sources/{career,forgotten-source,holds,jobs,match,settle}.ts",
+      "internal/several-records.ts",
+      "internal/import/erased-people.ts",
+      "internal/sources/{career,guards,holds,jobs,match,settle}.ts",
       "internal/storage/freshness.ts",
     ],
     tests: [
-      "internal/{several-records,sums}.test.ts",
-      "internal/import/{erased-people,missing-people}.test.ts",
-      "internal/sources/{career,forgotten-source,holds,jobs,match,settle}.test.ts",
+      "internal/several-records.test.ts",
+      "internal/import/erased-people.test.ts",
+      "internal/sources/{career,default-source,guards,holds,jobs,match,settle}.test.ts",
       "internal/storage/freshness.test.ts",
     ],
   },
   imports: {
     package: "domain",
     sources: [
-      "internal/import/{changes,journal,known-people,run,selection,timestamp-check,unsourced}.ts",
-      "internal/sources/{file,people,plan}.ts",
+      "internal/import/{changes,journal,run,selection,timestamp-check}.ts",
+      "internal/sources/{contracts,file,people,plan,take-rows}.ts",
     ],
     tests: [
-      "internal/import/{changes,commit,run,selection,timestamp-check,timestamps,unsourced}.test.ts",
-      "internal/sources/{file,forgotten-source,people,plan}.test.ts",
+      "internal/import/{changes,commit,run,selection,timestamp-check,timestamps}.test.ts",
+      "internal/sources/{default-source,file,people,plan}.test.ts",
     ],
   },
 };

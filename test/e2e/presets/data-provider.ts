@@ -17,6 +17,15 @@ export const DEFINITION: object = {
   scorecards: [],
 };
 
+/** Imports the operator's `payroll.csv`, as a script does. */
+export async function importPayroll(operator: Member): Promise<void> {
+  const mapping = await runJson(operator, "data-provider mapping payroll.csv --attribute income");
+  operator.write("mapping.json", JSON.stringify(mapping));
+  await operator.run(`data-provider import payroll.csv --mapping mapping.json --as-of ${getToday()} --yes`);
+}
+
+const getToday = (): string => new Date().toISOString().slice(0, 10);
+
 /** Starts a data provider that knows the employee `E-1`, and returns its URL. It answers only these people. */
 export async function startDataProvider(chain: Chain, operator: Member, people: readonly Member[]): Promise<string> {
   const client = await chain.addAccount();
@@ -45,7 +54,7 @@ export async function startDataProvider(chain: Chain, operator: Member, people: 
   operator.write(settings, JSON.stringify({ ...JSON.parse(operator.read(settings)), askers }));
 
   operator.write("payroll.csv", "employee,income\nE-1,950\n");
-  await operator.run("data-provider import payroll.csv --yes");
+  await importPayroll(operator);
 
   const [ready] = await operator.start("data-provider start --json").waitFor(/^.*"ready":true.*\n/m);
   return JSON.parse(ready).url;

@@ -150,6 +150,10 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+function importPayroll(): string[] {
+  return ["data-provider", "import", file("payroll.csv"), "--mapping", file("columns.jsonc"), "--as-of", day(0)];
+}
+
 /** A user's tokens: the wallet plus the free balance in the query market. */
 async function getTotalFunds({ address: account }: Person): Promise<bigint> {
   const reader = { public: chain.public, chainId: 31_337, market };
@@ -200,7 +204,7 @@ test("a new data provider without any money agrees first, and is then set up by 
   assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
 
   await step(t, "a new agent key gets the records, the datasets and the reserve, and the old one nothing", async () => {
-    await ok(["data-provider", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], fresh);
+    await ok(importPayroll(), fresh);
     writeFileSync(file("pensions.json"), JSON.stringify({ ...definition, name: "Pensions" }));
     const second = await ok(["data-provider", "setup", file("pensions.json"), "--reserve", "2", "--yes"], fresh);
     const agent = (await ok(["data-provider", "setup", "--agent-key", "next", "--yes"], fresh)).agent as Address;
@@ -301,10 +305,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const tuned = { ...settings, publish: { everyS: 0 }, refusalMs: 100 };
       writeFileSync(made.settings as string, JSON.stringify(tuned));
 
-      const report = await ok(
-        ["data-provider", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")],
-        provider,
-      );
+      const report = await ok(importPayroll(), provider);
       assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
       await fails(["data-provider", "register", "e1", ...ID_DOCUMENT], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
       await ok(["data-provider", "codes", file("codes.csv")], provider);

@@ -407,7 +407,6 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
             subject: { column: "employee" },
             records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
           },
-          mode: "correct",
         });
         assert.deepEqual([report.added, report.corrected], [1, 1]);
         const config: unknown = JSON.parse(readFileSync(join(dir, "config.json"), "utf8"));

@@ -163,7 +163,7 @@ export function dataProviderCommand(command: Command): void {
             ? []
             : [
                 "Their ID details became somebody else's, so nobody can ask about them: " +
-                  `${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. ` +
+                  `${toEnroll.join(", ")}. If that was a mistake, import the right ones with --new-papers. ` +
                   "If not, register them again and hand out the new codes.",
               ]),
           ...severalRecords.map(

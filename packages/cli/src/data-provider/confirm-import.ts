@@ -25,9 +25,8 @@ const HELP = [
 ];
 
 const MISSING_PEOPLE = {
-  everyone: "each file lists everyone, so the records of people without a row or a value end",
+  everyone: "each file lists everyone, so the records of people without a row end",
   changes: "a file lists only some people, so the others keep their records",
-  unsettled: "they keep their records, with a warning until you choose --lists everyone or --lists changes",
 } as const;
 
 /** Shows an import's mapping, and returns it as the user accepts it. */
@@ -148,17 +147,8 @@ export function describeMapping({
     marks.size === 0
       ? "Leavers: no column marks them, so everyone counts as current"
       : `Leavers: marked by ${[...marks].join(" and ")}`,
-    `Missing people: ${MISSING_PEOPLE[lists ?? "unsettled"]}`,
+    `Missing people: ${MISSING_PEOPLE[lists ?? "everyone"]}`,
   ];
-}
-
-/** Warns of the roles that only a proposal gave. The import itself names the columns that it ignores. */
-export function describeGuess(mapping: ImportMapping): string {
-  const roles = Array.from(
-    listRoles({ ...mapping, columns: {}, fte: undefined, year: undefined }),
-    ([column, role]) => `"${column}" as ${role}`,
-  );
-  return `Nobody confirmed this mapping. Guessed: ${roles.join(", ")}. To confirm it, import once in a terminal without --yes.`;
 }
 
 /** Such as `12 or 52, depending on "Frequency"`. Undefined without multipliers by pay period. */

@@ -7,7 +7,6 @@ import { describeMultipliers } from "./confirm-import.ts";
 export function describePeople({
   newPapers = [],
   toEnrol: toEnroll = [],
-  similar = [],
   heldBack = [],
   notes = [],
 }: ImportReport): readonly string[] {
@@ -20,7 +19,6 @@ export function describePeople({
           "Most of their ID details changed, so they have to enroll again. " +
             `Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
         ]),
-    ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...heldBack.map(({ line, reference, message }) => `Held back: ${reference}, line ${line}. ${message}`),
     ...notes,
   ];

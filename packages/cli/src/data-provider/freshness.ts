@@ -1,10 +1,9 @@
 import type { StateSummary } from "@quorate/domain/internal";
 import { NO_LAST_DAY } from "./mapping.ts";
 
-type Withheld = NonNullable<StateSummary["datasets"][number]["withheld"]>;
+type Withheld = StateSummary["datasets"][number]["withheld"];
 
 const MAX_LISTED = 20;
-const ONE_EMPLOYER = " If you have several employers' files, import each with --source instead.";
 
 /** Says what a dataset's imports no longer confirm, and what to do. */
 export function describeUnconfirmed({
@@ -12,23 +11,17 @@ export function describeUnconfirmed({
   unconfirmed,
   sources,
 }: StateSummary["datasets"][number]): readonly string[] {
-  const { missing, expiring, expired, expiresAt, ending } = unconfirmed;
-  const files = sources === undefined ? "a current export of everyone" : "the current file of each late source";
+  const { expiring, expired, expiresAt, ending } = unconfirmed;
+  const files = sources.every((source) => source.name === "")
+    ? "a current export of everyone"
+    : "the current file of each late source";
   const lines: string[] = [];
-  if (missing > 0)
-    lines.push(
-      `People in ${name} who still get answers, although the last import lacked them: ${missing}. ` +
-        `Import once with --lists everyone to end their records, or with --lists changes to keep them.${ONE_EMPLOYER}`,
-    );
   if (expiresAt !== undefined)
     lines.push(
       `Records in ${name} that expire soon: ${expiring}. ` +
         `Import ${files} before ${new Date(expiresAt * 1_000).toISOString()}.`,
     );
-  if (expired > 0)
-    lines.push(
-      `Expired records in ${name}, which give no answers: ${expired}. Import ${files}.${sources ? "" : ONE_EMPLOYER}`,
-    );
+  if (expired > 0) lines.push(`Expired records in ${name}, which give no answers: ${expired}. Import ${files}.`);
   if (ending !== undefined)
     lines.push(
       `Records in ${name} that their mapping ends on ${formatDay(ending.at)}: ${ending.records}. They give no answers ` +
@@ -39,15 +32,16 @@ export function describeUnconfirmed({
 
 /** Lists a dataset's sources with their last imports, and the people whose jobs give no answers. */
 export function describeSources(
-  { sources = [], unsourced = 0, withheld = [] }: StateSummary["datasets"][number],
+  { sources, unsourced = 0, withheld }: StateSummary["datasets"][number],
   maxAgeS: number = Number.POSITIVE_INFINITY,
 ): readonly string[] {
-  const lines = sources.map(({ name, asOf, importedAt, jobs, heldBack }) => {
+  const lines = sources.map(({ name, asOf, importedAt, jobs, heldBack, attributes }) => {
+    const title = name === "" ? `Default source (${attributes.join(", ")})` : `Source ${name}`;
     const isExpired = jobs > 0 && Date.now() / 1_000 > asOf + maxAgeS;
     const remarks = `${heldBack > 0 ? `, ${heldBack} held back` : ""}${isExpired ? ", expired" : ""}`;
-    return `Source ${name}: ${jobs} ${jobs === 1 ? "job" : "jobs"} as of ${formatDay(asOf)}, imported on ${formatDay(importedAt)}${remarks}`;
+    return `${title}: ${jobs} ${jobs === 1 ? "job" : "jobs"} as of ${formatDay(asOf)}, imported on ${formatDay(importedAt)}${remarks}`;
   });
-  if (unsourced > 0) lines.push(`Current records without a source: ${unsourced}`);
+  if (unsourced > 0) lines.push(`People left in the default source: ${unsourced}`);
   return [...lines, ...describeWithheld(withheld)];
 }
 

@@ -1,20 +1,22 @@
 // `quorate data-provider import` and `mapping`, from a script and in a terminal, in-process and without a chain.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
 import { domainStatus, initDomain } from "@quorate/domain/internal";
 import { keyAccountFrom } from "@quorate/service/internal";
-import { seededRandom, testAddress, testHash } from "@quorate/testkit";
+import { testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../framework/context.ts";
 import { createOutput } from "../output/output.ts";
 import { describeSources, describeUnconfirmed } from "./freshness.ts";
 import { importRecords } from "./import.ts";
-import { writeMapping } from "./mapping.ts";
-import { dataProviderDataFolder, writeDataProviderSettings } from "./settings.ts";
+import { propose, writeMapping } from "./mapping.ts";
+import { dataProviderDataFolder, dataProviderFolder, writeDataProviderSettings } from "./settings.ts";
 import { settle } from "./settle.ts";
+
+const today = new Date().toISOString().slice(0, 10);
 
 /** Creates a data provider without records, and captures its commands' output. */
 async function createDataProviderFixture(t: TestContext, settings: { maxRecordAgeS?: number } = {}) {
@@ -49,10 +51,18 @@ async function createDataProviderFixture(t: TestContext, settings: { maxRecordAg
   const file = join(home, "export");
   const take = async (options: object = {}): Promise<string> => {
     printed.shown = "";
-    await importRecords(context, file, options);
+    await importRecords(context, file, { asOf: today, ...options });
     return printed.shown;
   };
-  return { home, file, context, printed, take };
+
+  /** Imports as a script does, with the mapping that `mapping` wrote for its first file. */
+  const script = async (options: object = {}, proposal?: object): Promise<string> => {
+    const mapping = join(home, "proposed.json");
+    if (proposal !== undefined || !existsSync(mapping))
+      writeFileSync(mapping, JSON.stringify(await propose(context, file, { attribute: "income", ...proposal })));
+    return await take({ mapping, yes: true, ...options });
+  };
+  return { home, file, context, printed, take, script };
 }
 
 /** A fake terminal that answers each prompt with the next line. */
@@ -87,14 +97,13 @@ test("a dry run shows what was parsed and stores nothing; answers are saved for 
   assert.equal(readFileSync(mapping, "utf8"), written);
   assert.match(await take(answers), /2 added/);
   assert.match(readFileSync(mapping, "utf8"), /^\/\/ \{ours\}\n/);
-  await assert.rejects(take({ mapping, yes: true }), /Repeat with --correct/);
-  assert.match(await take({ mapping, yes: true, correct: true }), /2 unchanged/);
+  assert.match(await take({ mapping, yes: true }), /2 unchanged/);
   assert.doesNotMatch(printed.logged, /58.?200|41.?250/);
 });
 
 test("proposes a mapping and saves it once confirmed, so the next import takes one step", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
-  t.mock.getter(process, "stdin", () => new PassThrough());
+  const lines = createFakeTerminal(t);
   const datev = (pay: string): Buffer =>
     Buffer.from(
       "Lohnjournal;;;;;;\nAbrechnungsmonat: März " +
@@ -104,11 +113,11 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
       "latin1",
     );
   writeFileSync(file, datev("58.200,00"));
-  await assert.rejects(take(), /isn't UTF-8.*--encoding windows-1252/);
+  await assert.rejects(take({ yes: true }), /isn't UTF-8.*--encoding windows-1252/);
 
   const encoding = "windows-1252";
-  await assert.rejects(take({ encoding }), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
-  await assert.rejects(take({ encoding, times: "1" }), { code: "USAGE_CONFIRM" });
+  await assert.rejects(take({ encoding, yes: true }), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
+  await assert.rejects(take({ encoding, times: "1", yes: true }), /nobody has confirmed.*--mapping/);
   assert.match(
     printed.logged,
     /preset: datev.*Reference: "Personalnummer".*income: "Gesamtbrutto" times 1, valid from "gültig ab"/s,
@@ -117,28 +126,59 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
     await take({ encoding, times: "1", dryRun: true }),
     /00017 · Name: Müller, Jürgen · Geburtsdatum: 1975-02-03 .*: 58200(\.00)?\n/,
   );
-  await assert.rejects(take({ encoding }), /--times 1 /);
-  assert.match(await take({ encoding, times: "1", yes: true }), /2 added/);
+  lines.push("", "y");
+  assert.match(await take({ encoding, times: "1" }), /2 added/);
   writeFileSync(file, datev("60.000,00"));
-  assert.match(await take(), /1 added, 1 unchanged\. Earlier records replaced: 1/);
+  assert.match(await take({ yes: true }), /1 added, 1 unchanged\. Earlier records replaced: 1/);
   writeFileSync(file, "id,income\n00017,5\n");
   await assert.rejects(
-    take(),
+    take({ yes: true }),
     /no column "Personalnummer"\. Did you mean "id"\? .*jsonc, or repeat with --attribute income/,
   );
   await assert.rejects(take({ dryRun: true }), /repeat with --attribute income/);
-  assert.match(await take({ attribute: "income", yes: true }), /1 added/);
+});
+
+test("a script needs the file's day, while a terminal shows the day of its last change", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  const undated = { asOf: undefined };
+  writeFileSync(file, "id,income\nE1,5\n");
+  lines.push("", "y");
+  assert.match(await take(undated), /1 added/);
+  assert.match(printed.logged, /As of \d{4}-\d\d-\d\d, when the file was last changed/);
+
+  await assert.rejects(take({ ...undated, yes: true }), /--as-of YYYY-MM-DD/);
+  await assert.rejects(take({ asOf: "2026-01-31", yes: true }), /older than the last one/);
+  utimesSync(file, 0, new Date("2026-01-31"));
+  await assert.rejects(take(undated), /as of 2026-01-31, so it's older/);
+});
+
+test("a script can't use a mapping that an earlier release saved without a confirmation, unless it names it", async (t) => {
+  const { home, file, context, take } = await createDataProviderFixture(t);
+  const { datasets } = await domainStatus({ dataDir: dataProviderDataFolder(home), account: await context.account() });
+  const mapping = join(dataProviderFolder(home), `mapping-${datasets[0]?.dataset.slice(2, 10)}.jsonc`);
+  writeFileSync(file, "id,income\nE1,5\n");
+  writeFileSync(mapping, JSON.stringify(await propose(context, file, { attribute: "income" })));
+
+  await assert.rejects(take({ yes: true }), /nobody has confirmed.*check \S*jsonc, and name it with --mapping/);
+  assert.match(await take({ yes: true, mapping }), /1 added/);
+});
+
+test("a script stops at a new column of last days", async (t) => {
+  const { file, script } = await createDataProviderFixture(t);
+  writeFileSync(file, "id,income\n00017,5\n");
+  await script();
   writeFileSync(file, "id,income,Termination Date\n00018,6,\n00017,5,2026-06-30\n");
-  await assert.rejects(take(), /line 3: COLUMN_UNCLEAR: .*--last-day 'Termination Date'/);
-  assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /Check line|Next:/);
+  await assert.rejects(script(), /line 3: COLUMN_UNCLEAR: .*--last-day 'Termination Date'/);
+  assert.doesNotMatch(await script({}, { from: "2026-01-01" }), /Check line/);
 });
 
 test("mapping writes a file that import accepts, also for a US payroll", async (t) => {
   const { home, file, context, printed, take } = await createDataProviderFixture(t);
   const rows = [
     "Employee ID,Employee Name,DOB,Passport No.,Annual Gross,Effective From,Effective To",
-    '1001,"Sample, Ada",05/17/1990,X123456,"104,500.50",01/01/2026,12/31/2026',
-    '1002,"Ray, Lou",03/04/1985,X99,"1,234.56",01/01/2026,12/31/2026',
+    '1001,"Sample, Ada",05/17/1990,X123456,"104,500.50",01/01/2026,12/31/2098',
+    '1002,"Ray, Lou",03/04/1985,X99,"1,234.56",01/01/2026,12/31/2098',
   ].join("\n");
   writeFileSync(file, rows);
   await assert.rejects(writeMapping(context, file, { attribute: "income", preset: "sage" }), /sage isn't valid/);
@@ -173,26 +213,16 @@ for (const [format, text] of Object.entries({
   });
 
 test("rejects an end date at midnight with a time zone in a script, and the advice preserves the last day", async (t) => {
-  const { file, take } = await createDataProviderFixture(t);
+  const { file, take, script } = await createDataProviderFixture(t);
   writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01T00:00:00Z,2099-06-30T00:00:00Z\n");
-  await assert.rejects(take({ yes: true }), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
+  await assert.rejects(script(), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
   await assert.rejects(take({ timestamps: "day" }), /--timestamps day isn't valid/);
   await assert.rejects(take({ timeZone: "+01:00" }), /--time-zone \+01:00 isn't valid/);
   assert.match(await take({ dryRun: true, timestamps: "days" }), /from: 2026-01-01 · until: 2099-06-30 /);
-  assert.match(await take({ yes: true, timestamps: "days" }), /1 added/);
-  assert.match(await take(), /1 unchanged/);
+  assert.match(await script({ timestamps: "days" }), /1 added/);
+  assert.match(await script(), /1 unchanged/);
   writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01,2099-06-30\n");
-  assert.match(await take(), /1 unchanged/);
-});
-
-test("lists missing people, whatever their last day and however few remain", async (t) => {
-  const { file, take } = await createDataProviderFixture(t);
-  const [header, first] = ["id,Start Date,End Date,income\n", "E1,2020-01-15,,50\n"];
-  writeFileSync(file, `${header}${first}E2,2020-01-15,2098-06-30,60\nE3,2020-01-15,,70\nE4,2020-01-15,2021-06-30,80\n`);
-  await take({ yes: true });
-
-  writeFileSync(file, header + first);
-  assert.match(await take({ yes: true }), /records stay valid: E2, E3\./);
+  assert.match(await script(), /1 unchanged/);
 });
 
 test("asks once in a terminal for the meaning and time zone of timestamps", async (t) => {
@@ -209,26 +239,23 @@ test("asks once in a terminal for the meaning and time zone of timestamps", asyn
 });
 
 test("reports what was read to a script before storing anything, without printing values", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
+  const { file, printed, script } = await createDataProviderFixture(t);
   writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
-  assert.match(await take({ yes: true }), /2 added/);
+  assert.match(await script(), /2 added/);
   const read =
-    /4 lines = 2 counted \+ 2 left out, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n.*saved the mapping/s;
+    /4 lines = 2 counted \+ 2 left out, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n/;
   assert.match(printed.logged, read);
   writeFileSync(file, '[{"id":"E1","income":58200},{"id":"E2","income":41250,"bonus":{"q1":7}}]');
-  assert.match(await take(), /2 unchanged/);
+  assert.match(await script(), /2 unchanged/);
   assert.match(printed.logged, /2 lines, 2 columns used, column "bonus.q1" not used\n/);
   assert.doesNotMatch(printed.logged, /58200|41250|Sales/);
 });
 
 test("rejects a possible totals row in a script, and asks about it every time in a terminal", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
+  const { file, printed, take, script } = await createDataProviderFixture(t);
   writeFileSync(file, "id,income\nE1,10\nE2,20\nTotal,7\n");
-  await assert.rejects(
-    take({ yes: true }),
-    /Is line 4 a total, or data\? Say which with --skip-lines 4 or --keep-lines 4/,
-  );
-  assert.match(await take({ yes: true, skipLines: ["4"] }), /Rows: 2\./);
+  await assert.rejects(script(), /Is line 4 a total, or data\? Say which with --skip-lines 4 or --keep-lines 4/);
+  assert.match(await script({ skipLines: ["4"] }), /Rows: 2\./);
   const lines = createFakeTerminal(t);
   lines.push("2", "", "y");
   assert.match(await take(), /Rows: 3\./);
@@ -238,23 +265,22 @@ test("rejects a possible totals row in a script, and asks about it every time in
 const STAFF = "id,Stan,Okres,income\nE1,pracuje,rok,48000\nE2,odszedł,rok,90000\nE3,pracuje,miesiąc,3000\n";
 
 test("--yes settles no column, and the options that do are saved", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
+  const { file, printed, script } = await createDataProviderFixture(t);
   writeFileSync(file, STAFF);
-  await assert.rejects(take({ yes: true }), /"Okres".*--times-for .*quorate data-provider import \S*export/s);
-  await assert.rejects(take({ yes: true, former: ["Stan"] }), /Write COLUMN=VALUE/);
+  await assert.rejects(script(), /"Okres".*--times-for .*quorate data-provider import \S*export/s);
+  await assert.rejects(script({ former: ["Stan"] }), /Write COLUMN=VALUE/);
 
   const answers = {
     current: ["Stan=pracuje"],
     former: ["Stan=odszedł"],
     timesFor: ["Okres=rok:1", "Okres=miesiąc:12"],
   };
-  assert.match(await take({ yes: true, ...answers }), /2 added.*have left, so they get no record: 3\./s);
-  assert.match(printed.logged, /"income" times 1 or 12, depending on "Okres"/);
-  assert.match(await take({ yes: true }), /2 unchanged/);
+  assert.match(await script({ ...answers }), /2 added.*have left, so they get no record: 3\./s);
+  assert.match(await script(), /2 unchanged/);
 
   writeFileSync(file, `${STAFF}E4,urlop,rok,50000\n`);
-  await assert.rejects(take({ yes: true }), /line 5: COLUMN_UNCLEAR: .*doesn't list/);
-  assert.match(await take({ yes: true, current: ["Stan=urlop"] }), /1 added, 2 unchanged/);
+  await assert.rejects(script(), /line 5: COLUMN_UNCLEAR: .*doesn't list/);
+  assert.match(await script({ current: ["Stan=urlop"] }), /1 added, 2 unchanged/);
   assert.doesNotMatch(printed.logged, /odszedł/);
 });
 
@@ -273,7 +299,7 @@ test("one screen settles what the columns mean", async (t) => {
 
 test("a mapping without columns only warns, and settling the doubt ends the stored records", async (t) => {
   const { home, file, take } = await createDataProviderFixture(t);
-  const options = { mapping: join(home, "columns.jsonc"), yes: true, correct: true };
+  const options = { mapping: join(home, "columns.jsonc"), yes: true };
   const record = {
     attribute: "income",
     value: { column: "income" },
@@ -324,73 +350,23 @@ test("ended contracts, earlier years and part time are right with their options,
     ["contract-end", /"Contract End"/, { lastDay: ["Contract End"] }, /1 added.*no record: 2, 3\./s],
     ["old-year", /can be ignored: "Fiscal Year"/, { where: ["Fiscal Year=2026"] }, /70000 in all.*1 added/s],
     ["fte", /can be ignored: "Name", "FTE"/, { fte: "FTE" }, /from 60000 to 90000/],
-    ["two-years", /different years, add --pay-year/, { payYear: "Year" }, /3 added/],
+    ["two-years", /different years, add --pay-year/, { payYear: "Year" }, /^(?!.*Held back).*New people: 2/s],
   ] as const) {
     assert.match(await tryOut(name), named);
     assert.match(await tryOut(name, options), right);
   }
 });
 
-test("nothing is stored with a column that was neither used, confirmed as ignored, nor named in a warning (seed 72)", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
-  const { pick } = seededRandom(72);
-  const lines = createFakeTerminal(t);
-  // All but the last change the right answer.
-  const spares = Object.entries({
-    Load: ["1", "0.5"],
-    Year: ["2026", "2019"],
-    Attrition: ["No", "Yes"],
-    Team: ["A", "B"],
-  });
-  const outcomes = new Set<string>();
-  let confirmed: readonly string[] = [];
-
-  for (let round = 0; round < 30; round += 1) {
-    const columns = spares.filter(() => pick([true, true, false]));
-    const names = columns.map(([name]) => name);
-    const rows = [0, 1].map((n) => ({
-      id: `E${n}`,
-      income: 50 + n,
-      ...Object.fromEntries(columns.map(([name, cells]) => [name, cells[n]])),
-    }));
-    writeFileSync(
-      file,
-      pick([JSON.stringify(rows), [["id", "income", ...names], ...rows.map(Object.values)].join("\n")]),
-    );
-
-    const way = pick(["screen", "proposal", "saved", "saved"]);
-    if (way === "screen") lines.push("", "y");
-    if (way !== "saved") confirmed = way === "screen" ? names : [];
-
-    printed.logged = "";
-    const options = { yes: way !== "screen", attribute: way === "saved" ? undefined : "income" };
-    const shown = await take(options).catch((error: Error) => assert.match(error.message, /(is|are) (new|missing)/));
-    outcomes.add(shown === undefined ? "stopped" : way);
-    if (shown === undefined) continue;
-
-    for (const name of names) {
-      if (way === "screen") assert.match(printed.logged, new RegExp(`${name} +ignored`));
-      if (!confirmed.includes(name)) assert.match(shown, new RegExp(`Nobody confirmed .*"${name}"`));
-    }
-  }
-  assert.equal(outcomes.size, 4);
-});
-
-test("saves the first choice of whom a file lists, and applies a later one to that file only", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
+test("a file lists everyone, and --lists changes applies to one file only", async (t) => {
+  const { file, script } = await createDataProviderFixture(t);
   writeFileSync(file, "id,income\nE1,5\nE2,6\nE3,7\n");
-  await take({ yes: true });
+  await script();
   writeFileSync(file, "id,income\nE1,5\n");
-  await take({ yes: true });
-  assert.match(printed.logged, /still get answers, although this file lacks them: 2\./);
+  assert.doesNotMatch(await script({ lists: "changes" }), /E2/);
 
-  await assert.rejects(take({ yes: true, lists: "everyone" }), /--allow-ending 2\./);
-  await assert.rejects(take({ yes: true, allowEnding: "all" }), { code: "USAGE_FORMAT" });
-  assert.match(await take({ yes: true, lists: "everyone", allowEnding: "2" }), /records end: E2, E3\./);
-
-  writeFileSync(file, "id,income\nE2,6\n");
-  assert.doesNotMatch(await take({ yes: true, lists: "changes" }), /E1/);
-  assert.match(await take({ yes: true }), /records end: E1\./);
+  await assert.rejects(script(), /--allow-ending 2\./);
+  await assert.rejects(script({ allowEnding: "all" }), { code: "USAGE_FORMAT" });
+  assert.match(await script({ allowEnding: "2" }), /jobs end: E2, E3\./);
 });
 
 test("the screen settles whom a file lists", async (t) => {
@@ -402,8 +378,8 @@ test("the screen settles whom a file lists", async (t) => {
     await take();
 
     writeFileSync(file, "id,income\nE1,5\n");
-    const [outcome] = /records (end|stay)/.exec(await take({ yes: true })) ?? [];
-    assert.equal(outcome, typed.length === 0 ? "records end" : undefined);
+    const [outcome] = /jobs end/.exec(await take({ yes: true })) ?? [];
+    assert.equal(outcome, typed.length === 0 ? "jobs end" : undefined);
   }
 });
 
@@ -432,11 +408,11 @@ test("an answer about the decimal mark is asked again for a file that was saved 
 });
 
 test("a row that could be a total stops a script, and gets a question in a terminal", async (t) => {
-  const { file, printed, take } = await createDataProviderFixture(t);
+  const { file, printed, take, script } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);
   writeFileSync(file, "Employee ID,Name,Annual Salary\n1,Ada,40000\n2,Ben,35000\n4,***,75000\n7,Dev,50000\n");
-  await assert.rejects(take({ yes: true }), /Is line 4 a total, or data\? .*--keep-lines 4/);
-  assert.match(await take({ yes: true, keepLines: ["4"] }), /4 added/);
+  await assert.rejects(script(), /Is line 4 a total, or data\? .*--keep-lines 4/);
+  assert.match(await script({ keepLines: ["4"] }), /4 added/);
 
   lines.push("2", "", "y");
   assert.match(await take(), /4 unchanged/);
@@ -445,8 +421,7 @@ test("a row that could be a total stops a script, and gets a question in a termi
 
 test("each source has its own mapping without a last day, and status and settle deal with a move", async (t) => {
   const { home, file, context, printed, take } = await createDataProviderFixture(t, { maxRecordAgeS: 60 * 86_400 });
-  t.mock.getter(process, "stdin", () => new PassThrough());
-  const asOf = new Date().toISOString().slice(0, 10);
+  const lines = createFakeTerminal(t);
   const getStatus = async () => {
     const { datasets } = await domainStatus({
       dataDir: dataProviderDataFolder(home),
@@ -456,12 +431,13 @@ test("each source has its own mapping without a last day, and status and settle 
   };
 
   writeFileSync(file, "id,name,born,passport,income\n1,Ada Sample,1990-05-17,X1,5\n");
-  await assert.rejects(take({ source: "a", yes: true }), /--as-of/);
-  await take({ source: "a", asOf, yes: true });
+  await assert.rejects(take({ source: "a", asOf: undefined, dryRun: true }), /--as-of/);
+  lines.push("", "y", "", "y");
+  await take({ source: "a" });
   assert.match(printed.logged, /valid from \d{4}-01-01 on,/);
   writeFileSync(file, "employee,user,name,born,passport,income\n7,ada,Ada Sample,1990-05-17,X1,6\n");
-  await take({ source: "b", asOf, login: "user", yes: true });
-  assert.match(await take({ source: "b", asOf }), /1 unchanged/);
+  await take({ source: "b", login: "user" });
+  assert.match(await take({ source: "b", yes: true }), /1 unchanged/);
   assert.match(await getStatus(), /^Source a: 1 job as of .*\nSource b: .*\nNo answers for a\/1 \+ b\/7\. .*settle/);
 
   await settle(context, ["a/1"], { ended: true });
@@ -469,10 +445,10 @@ test("each source has its own mapping without a last day, and status and settle 
 });
 
 test("an import that leaves nobody with a current record is an error, and status names the day", async (t) => {
-  const { home, file, context, take } = await createDataProviderFixture(t);
+  const { home, file, context, script } = await createDataProviderFixture(t);
   t.mock.getter(process, "stdin", () => new PassThrough());
   writeFileSync(file, "id,income\n1,5\n");
-  await assert.rejects(take({ from: "2025-01-01", until: "2025-12-31", yes: true }), { code: "IMPORT_NOBODY_CURRENT" });
+  await assert.rejects(script({}, { from: "2025-01-01", until: "2025-12-31" }), { code: "IMPORT_NOBODY_CURRENT" });
 
   const { datasets } = await domainStatus({ dataDir: dataProviderDataFolder(home), account: await context.account() });
   assert.match(datasets.flatMap(describeUnconfirmed).join(), /mapping ends on 2025-12-31: 1\./);

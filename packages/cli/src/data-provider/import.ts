@@ -14,13 +14,13 @@ import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { createAsk } from "../input/table-prompts.ts";
-import { parseDay } from "../input/units.ts";
 import { confirm } from "../job/request/panel.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import { applyRoleOptions, type RoleOptions, withRoleOptions } from "./column-roles.ts";
-import { confirmImport, describeGuess, describeMapping } from "./confirm-import.ts";
+import { confirmImport, describeMapping } from "./confirm-import.ts";
 import { describeCounts, describePeople, describePreview } from "./describe-import.ts";
+import { findImportDay } from "./import-day.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
 import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
 import { fitNotation } from "./saved-notation.ts";
@@ -34,7 +34,6 @@ type ImportOptions = SourceOptions &
     readonly takeOver?: boolean;
     readonly mapping?: string;
     readonly dataset?: string;
-    readonly correct?: boolean;
     readonly addUp?: boolean;
     readonly newPapers?: readonly string[];
     readonly new?: boolean | readonly string[];
@@ -61,19 +60,16 @@ export function importCommand(command: Command): void {
     .command("import <records>")
     .description("preview records, then import all of them or none")
     .option("--source <name>", "whose file this is, such as an employer. It replaces only that source's records")
-    .option("--as-of <date>", "with --source: the day that the file describes")
-    .option("--take-over", "with --source: move these people's earlier records, which have no source, to this one")
+    .option("--as-of <date>", "the day that the file describes. In a terminal, and without --source, it's optional")
+    .option("--take-over", "with --source: move these people out of the default source")
     .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
     .option("--attribute <name>", "propose a new mapping for this attribute");
   withSourceOptions(withRoleOptions(withProposalOptions(take)))
     .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
     .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
-    .option("--correct", "replace records and ID details that changed (always on without --mapping)")
-    .option(
-      "--new-papers <reference...>",
-      "with --correct: they're the same people, though most of their ID details changed",
-    )
+    .addOption(new Option("--correct", "every import replaces what changed").hideHelp())
+    .option("--new-papers <reference...>", "they're the same people, though most of their ID details changed")
     .option(
       "--new [reference...]",
       "they're new people, though they resemble existing ones (without references: all of them)",
@@ -83,12 +79,12 @@ export function importCommand(command: Command): void {
     .addOption(
       new Option(
         "--lists <whom>",
-        "whether the file lists everyone, so that missing people's records end. The first choice is saved",
+        "whether the file lists everyone, so that missing people's records end (default: the mapping's, or everyone)",
       ).choices(["everyone", "changes"]),
     )
-    .option("--allow-ending <number>", "end the records of up to this many missing people, even if that's unusual")
+    .option("--allow-ending <number>", "end or replace the records of up to this many people, even if that's unusual")
     .option("--dry-run", "show what would be stored, and store nothing")
-    .option("-y, --yes", "store without asking first")
+    .option("-y, --yes", "store without asking first. It needs --as-of, and a mapping that you confirmed or wrote")
     .action(action(importRecords));
 }
 
@@ -122,13 +118,6 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
   if (!/^\d+$/.test(options.allowEnding ?? "0"))
     throw new FatalError("USAGE_FORMAT", `--allow-ending ${options.allowEnding} isn't valid. Use a number of people.`);
-  if (options.source !== undefined && options.asOf === undefined)
-    throw new FatalError(
-      "USAGE_FORMAT",
-      "Say which day this file describes, with --as-of YYYY-MM-DD. Only that tells a second job from a change of employer.",
-      { docsPath: "operate/sources.md" },
-    );
-  const asOf = options.asOf === undefined ? undefined : parseDay(options.asOf, "--as-of");
   let source = resolveSource(path, options);
   const domain = await loadDataProvider();
   if (options.timeZone !== undefined && !domain.isTimeZone(options.timeZone))
@@ -143,6 +132,7 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   const answers = parseFormatChoices(options);
   const ask = options.dryRun === true ? undefined : createAsk(context, options);
   const isAsking = ask !== undefined;
+  const isChecked = isAsking || options.dryRun === true;
   /** Prompts until nothing in the file is ambiguous. */
   const resolveAmbiguities = async <T extends Pick<ImportInspection, "doubts">>(
     summarize: () => Promise<T>,
@@ -175,11 +165,11 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   }
 
   // One file of corrections must not change what the scheduled import does.
-  const isException = written.lists !== undefined && options.lists !== undefined && options.lists !== written.lists;
+  const lists = written.lists ?? (isProposed ? options.lists : undefined);
+  const isException = options.lists !== undefined && options.lists !== (lists ?? "everyone");
   if (isException)
-    output.step(`--lists ${options.lists} applies only to this file. To keep it, change "lists" in ${file}.`);
+    output.step(`--lists ${options.lists} applies only to this file. To keep it, set "lists" in ${file}.`);
 
-  const lists = written.lists ?? options.lists ?? (options.source === undefined ? undefined : "everyone");
   let chosen = applyRoleOptions({ ...written, lists }, options);
   let fitted: Partial<ImportMapping> | undefined;
   const mapping = (base = chosen): ImportMapping => ({ ...base, ...fitted, ...answers }) as ImportMapping;
@@ -200,22 +190,24 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   };
 
   const isGuess = own === undefined && chosen.ignore === undefined;
+  if (isGuess && !isChecked) {
+    for (const line of describeMapping(chosen)) output.step(line);
+    throw describeUnconfirmed(context, isProposed ? undefined : file, name, chosen);
+  }
+  const { asOf, assumption } = findImportDay(source, options, isChecked);
+
   if (isGuess && isAsking)
     chosen = await confirmImport(context, reader, { ...chosen, lists: chosen.lists ?? "everyone" });
-  else if (isGuess) {
-    for (const line of describeMapping(chosen)) output.step(line);
-    if (isProposed && options.yes !== true && options.dryRun !== true)
-      throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
-    warn(describeGuess(chosen));
-  }
+  else if (isGuess) for (const line of describeMapping(chosen)) output.step(line);
+  if (assumption !== undefined) output.step(assumption);
 
   for (const end of new Set(chosen.year === undefined ? chosen.records.map(({ validUntil }) => validUntil) : []))
     if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
       warn(`These records are valid until ${end}. For queries about later days, change "validUntil" in ${file}.`);
 
   const { maxRecordAgeS = Number.POSITIVE_INFINITY } = readDataProviderSettings(context.home);
-  if (asOf !== undefined && Date.parse(asOf) + maxRecordAgeS * 1_000 < Date.now())
-    warn(`A file as of ${asOf} has expired already, so it gives no answers. Import the source's current one next.`);
+  if (Date.parse(asOf) + maxRecordAgeS * 1_000 < Date.now())
+    warn(`A file as of ${asOf} has expired already, so it gives no answers. Import the current one next.`);
 
   /** Suggests what to do when the file's columns don't match the mapping. */
   const advise = (error: unknown): never => {
@@ -256,7 +248,7 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     if (rounded > 0) output.progress(step === "read" ? `${rounded} rows read` : `${rounded} people stored`);
   };
 
-  if (isAsking || options.dryRun === true) {
+  if (isChecked) {
     const preview = await summarize();
     if (options.dryRun === true) {
       const report = await domain
@@ -294,8 +286,6 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
-  if (report.missing !== undefined)
-    warn(`People who still get answers, although this file lacks them: ${report.missing}. Settle it with --lists.`);
   if (report.heldBack !== undefined)
     warn(`Rows that were held back, whose people get no answers: ${report.heldBack.length}.`);
   // An answer that didn't fit this file stays for the next.
@@ -327,15 +317,31 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   ]);
 
   function order(): Parameters<typeof domain.importRecords>[0] {
-    // A saved mapping is reused for the same export every month.
-    const mode = options.correct === true || own === undefined ? "correct" : "add";
     const { dataset, addUp, newPapers, new: isNew, leaveOut } = options;
     const used = isException ? { ...mapping(), lists: options.lists } : mapping();
     const allowEnding = Number(options.allowEnding ?? 0);
-    const settings = { mode, addUp, newPapers, isNew, leaveOut, allowEnding } as const;
+    const settings = { addUp, newPapers, isNew, leaveOut, allowEnding };
     const origin = { sourceName: options.source, asOf, takeOver: options.takeOver };
     return { ...access, dataset, source, mapping: used, ...settings, ...origin };
   }
+}
+
+/** @param saved The file of a mapping that was saved without a confirmation. */
+function describeUnconfirmed(
+  { next }: Context,
+  saved: string | undefined,
+  records: string,
+  mapping: ImportMapping,
+): FatalError {
+  const [attribute = ""] = mapping.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
+  const write = next(`data-provider mapping ${shellWord(records)} --attribute ${shellWord(attribute)}`);
+  const alternative = saved === undefined ? `save the output of ${write}, check it` : `check ${saved}`;
+  return new FatalError(
+    "USAGE_CONFIRM",
+    "Nothing was stored, because nobody has confirmed the mapping above. Import once in a terminal, without --yes " +
+      `or --json. Or ${alternative}, and name it with --mapping.`,
+    { docsPath: "operate/import.md#scheduled-imports" },
+  );
 }
 
 /** Each source has its own saved mapping. Its name is hashed, so that it can't choose a path. */

@@ -14,7 +14,7 @@ export function settleCommand(command: Command): void {
     .command("settle <reference...>")
     .description("say that jobs are current or have ended, when the sources' files don't show it yet")
     .option("--current", "these jobs last today, with the values on file")
-    .option("--ended", "these jobs, or these records without a source, have ended")
+    .option("--ended", "these jobs have ended")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
     .action(action(settle));
 }

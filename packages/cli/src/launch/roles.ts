@@ -14,6 +14,7 @@ import { syncDirectory, updateEntry } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getDefaultOptions, withoutResult } from "../framework/subcommand.ts";
+import { createAsk } from "../input/table-prompts.ts";
 import { requireYes } from "../job/request/panel.ts";
 import { fetchKeyFiles } from "../network/key-files.ts";
 import { requirePart } from "../parts.ts";
@@ -67,6 +68,13 @@ export function checkRoleOptions(context: Context, options: RoleOptions): void {
 
   const missing = [dataProvider, records].find((file) => file !== undefined && !existsSync(file));
   if (missing !== undefined) throw new FatalError("USAGE_FILE", `There's no file ${missing}. Check its path.`);
+  if (records !== undefined && createAsk(context, options) === undefined)
+    throw new FatalError(
+      "USAGE_COMMAND_LINE",
+      "--records needs a terminal, in which you confirm the file's columns. In a script, leave it out, and then run " +
+        "quorate data-provider import FILE --mapping MAPPING --as-of DAY.",
+      { docsPath: "operate/import.md#scheduled-imports" },
+    );
   if (url !== undefined) parseOrigin(url, "--url");
   if (name !== undefined) parseName(name);
 
@@ -177,7 +185,7 @@ async function joinAsDataProvider(joined: Context, options: RoleOptions): Promis
 
   if (records !== undefined) {
     const { importRecords } = await import("../data-provider/import.ts");
-    await importRecords(withoutResult(context, "as steps"), records, omitUndefined({ yes }));
+    await importRecords(withoutResult(context, "as steps"), records, {});
   }
   if (starts) await startAgent(reloadContext(context), "data-provider", options);
 }

@@ -9,7 +9,7 @@ import { describe, it } from "node:test";
 import { RetryableError, silentLogger } from "@quorate/core/internal";
 import { encodeState, keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
-import { day, papers, startS, World } from "../testing/world.ts";
+import { day, startS, World } from "../testing/world.ts";
 import { type AdminHandlers, serveAdmin } from "./admin.ts";
 import { readAuditPage } from "./audit.ts";
 import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
@@ -23,9 +23,8 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
   using world = await World.start(options);
   const { state } = world;
   const handlers: AdminHandlers = {
-    import: (order: Parameters<typeof applyImport>[1], signal, onProgress) =>
+    "import-source": (order: Parameters<typeof applyImport>[1], signal, onProgress) =>
       applyImport(state, { ...order, onProgress }, signal),
-    "import-source": () => assert.fail(),
     settle: () => assert.fail(),
     register: (order: Parameters<typeof applyRegistration>[1]) => applyRegistration(state, order),
     codes: (order: Parameters<typeof createCodePage>[1]) => createCodePage(state, order),
@@ -50,14 +49,14 @@ describe("a running agent", () => {
   it("registers, imports and reports status for a caller with its key", async () => {
     await served(async ({ dataDir, account, state }) => {
       const access = { dataDir, account };
-      const registered = await registerSubject({ ...access, reference: "E2", papers });
+      const registered = await registerSubject({ ...access, reference: "E2" });
       assert.match(registered.code, /^[0-9A-Z]{4}(-[0-9A-Z]{4}){3}$/);
       assert.equal(registered.isNew, true);
       const path = join(dataDir, "more.csv");
-      const rows = (id: string): string =>
-        `id,income,from,until\n${id},5,${day(startS)},${day(startS + 86_400)}\nE3,6,${day(startS)},${day(startS)}\n`;
+      const rows = (id: string): string => `id,income,from,until\n${id},5,${day(startS)},\nE3,6,${day(startS)},\n`;
       const mapping = {
         version: 1,
+        lists: "changes",
         subject: { column: "id" },
         records: [
           {
@@ -74,30 +73,22 @@ describe("a running agent", () => {
       const progress: string[] = [];
       const onProgress = (step: string, count: number) => void progress.push(`${step} ${count}`);
       assert.deepEqual(await importRecords({ ...access, source, mapping, onProgress }), {
-        isNobodyCurrent: true,
         rows: 2,
         subjects: 1,
         added: 2,
         corrected: 0,
         unchanged: 0,
-        missing: 1,
-        notes: [
-          "1 person has no row or no current value in this file, and their records stay valid: E1. " +
-            "Import once with --lists everyone to end such records, or with --lists changes to keep them.",
-        ],
       });
       assert.deepEqual(progress, ["read 2", "taken 2"]);
+      writeFileSync(path, rows("").replace(",6,", ",x,"));
       const again = await importRecords({ ...access, source, mapping }).then(
-        () => assert.fail("it was imported twice"),
+        () => assert.fail("it was imported"),
         (error: unknown) => error,
       );
       assert.ok(again instanceof ImportError);
       assert.deepEqual(
         again.problems.map(({ line, rule }) => [line, rule]),
-        [
-          [2, "VALIDITY_OVERLAPS"],
-          [3, "VALIDITY_OVERLAPS"],
-        ],
+        [[2, "SUBJECT_MISSING"]],
       );
       const renamed = { ...mapping, subject: { column: "staff" } };
       await assert.rejects(importRecords({ ...access, source, mapping: renamed }), { details: { column: "staff" } });

@@ -10,7 +10,6 @@ import { type SocketPath, shortenSocketPath } from "./socket-path.ts";
 
 /** A command that a running agent executes for a local caller who has its key. */
 export type AdminCommand =
-  | "import"
   | "import-source"
   | "settle"
   | "register"
@@ -113,6 +112,7 @@ export async function serveAdmin(input: {
     for (const [earlier, time] of seen) if (time < now() - 2 * MAX_AGE_MS) seen.delete(earlier);
     if (Math.abs(now() - at) > MAX_AGE_MS || seen.has(mac)) return refused;
     seen.set(mac, now());
+    if (!Object.hasOwn(handlers, command)) return CALLER_OUTDATED;
     return { result: await handlers[command](parts, AbortSignal.any([stop.signal, left]), onProgress) };
   };
 

@@ -644,7 +644,7 @@ describe("roots", () => {
     using world = await World.start({ logger });
     const earlier = await world.records();
     world.close();
-    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`, "correct");
+    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`);
     await world.open();
     world.publish();
     const asked = world.quote({ root: earlier.root as bigint, leaf: earlier.records[0]?.leaf as bigint });
@@ -655,7 +655,7 @@ describe("roots", () => {
   it("replace a corrected record atomically", async () => {
     using world = await World.start();
     world.close();
-    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${day(startS)},${until},3\n`, "correct");
+    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${day(startS)},${until},3\n`);
     await world.open();
     assert.equal(world.domain.status().datasets[0]?.pending, 2);
     const root = world.publish();
@@ -678,7 +678,7 @@ describe("roots", () => {
   it("are awaited until they're on chain", async () => {
     using world = await World.start();
     world.close();
-    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`, "correct");
+    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`);
     await world.open();
     assert.ok(world.domain.publish(world.domain.datasets[0] as never) !== undefined);
     assert.equal(world.domain.publish(world.domain.datasets[0] as never), undefined);

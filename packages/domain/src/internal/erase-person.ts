@@ -5,7 +5,7 @@ import type { IdentityDocument } from "@quorate/proofs/internal";
 import { readDatasets } from "./context.ts";
 import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import { getReference, requireSubject } from "./references.ts";
-import { toReference } from "./sources/career.ts";
+import { toReference } from "./sources/names.ts";
 import { createCareers } from "./storage/careers.ts";
 import { eraseSubjects, purgeDeleted } from "./storage/erase.ts";
 import { readErasureFile, updateErasureFile } from "./storage/erasure-file.ts";

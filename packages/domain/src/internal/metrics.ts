@@ -46,7 +46,7 @@ export function registerFreshnessMetrics(
   clock: Clock,
 ): void {
   const datasets = readDatasets(state.db);
-  const register = (name: string, count: "missing" | "expiring" | "expired" | "ending", help: string): void => {
+  const register = (name: string, count: "expiring" | "expired" | "ending", help: string): void => {
     metrics.labelled(name, `${help}, by dataset`, "dataset", () =>
       datasets.map(({ id, definition }) => {
         const { ending, ...counts } = countUnconfirmed(state, id, maxAgeS, unixSeconds(clock));
@@ -55,7 +55,6 @@ export function registerFreshnessMetrics(
     );
   };
 
-  register("domain_people_missing", "missing", "People who get answers, although the last import lacked them");
   register("domain_records_expiring", "expiring", "Records that expire soon unless an import lists them");
   register("domain_records_expired", "expired", "Records that give no answers until an import lists them");
   register("domain_records_ending", "ending", "Records that end within a month, or ended, on their mapping's last day");

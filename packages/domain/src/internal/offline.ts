@@ -156,9 +156,7 @@ export async function importRecords(
   const { dataDir, account, onProgress, ...rest } = options;
   const order = { ...rest, source: absolute(rest.source), mapping: parseImportMapping(rest.mapping) };
   const work = (state: State): Promise<ImportReport> => applyImport(state, { ...order, onProgress }, signal);
-  // A command of its own, so that no server can take a source's file for a whole export.
-  const command = order.sourceName === undefined ? "import" : "import-source";
-  return withState({ dataDir, account }, command, order, work, signal, onProgress);
+  return withState({ dataDir, account }, "import-source", order, work, signal, onProgress);
 }
 
 /**

@@ -7,14 +7,14 @@ import type { Statement } from "@quorate/proofs/internal";
 import { ConsentSite } from "../testing/consent-site.ts";
 import { day, income, mapping, papers, startS, World } from "../testing/world.ts";
 import type { ImportReport } from "./import/report.ts";
-import { applyImport, summarizeState } from "./operations.ts";
+import { applyImport, applyRegistration, summarizeState } from "./operations.ts";
 import { createSubjects } from "./storage/subjects.ts";
 
 const on = (days: number): string => day(startS + days * 86_400);
 const main = { employee: "E1", income: 52_000, from: on(-30), until: "", budget: 20, ...papers };
 const side = { ...main, employee: "S7", income: 8_000, name: "LOVELACE, Ada" };
 
-async function importRows(world: World, rows: readonly object[], addUp = false, isNew = true): Promise<ImportReport> {
+async function importRows(world: World, rows: readonly object[], addUp = false): Promise<ImportReport> {
   const source = { format: "json", path: join(world.dataDir, "rows.json") } as const;
   writeFileSync(source.path, JSON.stringify(rows));
   const columns = {
@@ -22,7 +22,12 @@ async function importRows(world: World, rows: readonly object[], addUp = false, 
     birthDate: { column: "birthDate" },
     documentNumber: { column: "documentNumber" },
   };
-  const command = { source, mapping: { ...mapping, papers: columns }, mode: "correct", isNew, addUp } as const;
+  const command = {
+    source,
+    mapping: { ...mapping, papers: columns, columns: { until: "last-day" } },
+    addUp,
+    allowEnding: 1,
+  } as const;
 
   const report = await applyImport(world.state, command, new AbortController().signal);
   world.domain.publishDue();
@@ -41,6 +46,7 @@ function ask(world: World, statement: Statement = world.atLeast("50000")): Promi
 describe("a person with two jobs", () => {
   it("gets no answer to any comparison until one job ends, and the operator is told", async () => {
     using world = await World.start();
+    applyRegistration(world.state, { reference: "S7", papers, codeLifeS: 60 });
     assert.match(`${(await importRows(world, [main, side])).notes}`, /get no answers.*E1 \+ S7/);
     assert.deepEqual(summarizeState(world.state).severalRecords, [["E1", "S7"]]);
 
@@ -54,6 +60,7 @@ describe("a person with two jobs", () => {
 
   it("is found in an earlier database, even one that only has an identity hash", async () => {
     using world = await World.start();
+    applyRegistration(world.state, { reference: "S7", papers, codeLifeS: 60 });
     await importRows(world, [main, { ...side, ...papers }]);
     const { db, vault } = world.state;
     const { id, papers: _, ...body } = createSubjects(world.state).byId(1);
@@ -89,7 +96,7 @@ describe("a person with two jobs", () => {
     await check.quote();
   });
 
-  it("keeps their sum and a consent through unchanged imports, and refuses a file with only one of the jobs", async (t) => {
+  it("keeps their sum and a consent through unchanged imports, until one of the jobs ends", async (t) => {
     const site = await ConsentSite.start(t);
     const { world } = site;
     await importRows(world, [main, side], true);
@@ -100,25 +107,17 @@ describe("a person with two jobs", () => {
     await site.deliver();
     await check.quote();
 
-    const ended = { ...side, until: on(-2) };
-    await assert.rejects(importRows(world, [ended], true), /also needs a row for E1/);
-    await assert.rejects(importRows(world, [main]), /also needs a row for S7/);
-    await importRows(world, [main, ended], true);
-    await importRows(world, [main]);
+    await importRows(world, [{ ...side, until: on(-2) }]);
     assert.match((await site.signIn(await site.invite())).html, /52,000/);
   });
 
   it("isn't someone who took on their ID details", async (t) => {
     const site = await ConsentSite.start(t);
-    const leaver = { ...side, until: on(-2) };
-    await importRows(site.world, [{ ...leaver, documentNumber: "Y1" }]);
-    await assert.rejects(importRows(site.world, [leaver], false, false), /would get the ID details of "E1"/);
+    await importRows(site.world, [{ ...side, documentNumber: "Y1" }]);
+    const code = site.createCode("S7");
+    assert.equal((await importRows(site.world, [side])).heldBack?.[0]?.reason, "identity");
 
-    await importRows(site.world, [leaver]);
-    assert.equal(
-      (await site.signIn(await site.invite(), site.createCode("S7"))).title,
-      "We have no record that answers this",
-    );
+    assert.doesNotMatch((await site.signIn(await site.invite(), code)).html, /52,000/);
   });
 });
 

@@ -1,8 +1,8 @@
 import { openFolder, type StateFolder, type StorageLayout } from "@quorate/cluster/internal";
 import type { KeyAccount } from "@quorate/service/internal";
 import { readDatasets } from "./context.ts";
-import { dropDraft } from "./import/draft.ts";
 import { recoverImport } from "./import/journal.ts";
+import { migrateToDefaultSource } from "./storage/migrate-default-source.ts";
 import { migrations } from "./storage/schema.ts";
 import type { State } from "./storage/state.ts";
 import { upgradeState } from "./storage/upgrade.ts";
@@ -40,7 +40,7 @@ export function openStateIn(folder: StateFolder, account: KeyAccount): State {
   const vault = openVault(db, account);
   const state = { db, vault, close: () => folder.close() };
   upgradeState(state);
-  dropDraft(state);
+  migrateToDefaultSource(state);
   recoverImport(state, readDatasets(db));
   return state;
 }

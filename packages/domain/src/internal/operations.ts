@@ -3,6 +3,7 @@ import type { Hex } from "@quorate/core/internal";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core/internal";
 import type { DatasetDefinition, IdentityDocument } from "@quorate/proofs/internal";
 import { type Dataset, findDataset, readDatasets } from "./context.ts";
+import { createChangeWriter } from "./import/changes.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportReport, ImportSettings } from "./import/report.ts";
 import type { ImportSource } from "./import/rows.ts";
@@ -11,6 +12,8 @@ import { createPacer } from "./pacer.ts";
 import { getReference, requireSubject } from "./references.ts";
 import { listSeveralRecords } from "./several-records.ts";
 import { listWithheld, openHoldStores, type Withheld } from "./sources/holds.ts";
+import { isDefault } from "./sources/names.ts";
+import { createCareers } from "./storage/careers.ts";
 import { countUnconfirmed, countUnsourced, type Unconfirmed } from "./storage/freshness.ts";
 import { getCurrentRoot } from "./storage/publications.ts";
 import { createQuestions, type QuestionPhase } from "./storage/questions.ts";
@@ -112,23 +115,40 @@ export type RenameCommand = { readonly reference: string; readonly to: string };
  */
 export function applyRename(state: State, command: RenameCommand): void {
   const [reference, to] = [getReference(command.reference), getReference(command.to)];
-  const subjects = createSubjects(state);
+  const [subjects, careers, datasets] = [createSubjects(state), createCareers(state), readDatasets(state.db)];
+  const now = unixSeconds(systemClock);
+
   inTransaction(state.db, () => {
     const subject = requireSubject(subjects, reference);
-    if (subjects.byOwnReference(reference)?.id !== subject.id)
+    const registered = subjects.byOwnReference(reference);
+    const holders = careers.listDefaultHolders(reference);
+    if (registered?.id !== subject.id && !holders.includes(subject.id))
       throw new FatalError(
         "SUBJECT_UNKNOWN",
         `"${reference}" is from a source's file. Correct it there, and import the file with --new and the new number.`,
         { docsPath: "operate/sources.md" },
       );
-    if (to !== reference && subjects.byReference(to) !== undefined)
+
+    // A row that was held back under the new number is no obstacle, if it's theirs.
+    const isTaken = careers.listDefaultHolders(to).length > 0 || subjects.byOwnReference(to) !== undefined;
+    if (to !== reference && (isTaken || (subjects.byReference(to) ?? subject).id !== subject.id))
       throw new FatalError(
         "SUBJECT_SIMILAR",
         `"${to}" already belongs to someone with their own records. Nothing was changed. ` +
           "If both are one person, keep both references, and import their rows with --add-up.",
         { docsPath: "operate/import.md#matching-people" },
       );
-    subjects.rename(subject, to);
+
+    for (const named of [subject, registered]) if (named?.reference === reference) subjects.rename(named, to);
+    for (const dataset of datasets) {
+      const career = careers.of(subject.id, dataset.id);
+      if (career === undefined) continue;
+
+      const jobs = career.jobs.map((job) =>
+        isDefault(job.source) && job.number === reference ? { ...job, number: to } : job,
+      );
+      createChangeWriter(state, datasets, dataset, now)({ subjectId: subject.id, career: { ...career, jobs } });
+    }
   });
 }
 
@@ -144,12 +164,12 @@ export type StateSummary = {
     /** Records that aren't in a tree yet. */
     readonly pending: number;
     readonly unconfirmed: Unconfirmed;
-    /** Present once an import has named a source. */
-    readonly sources?: readonly SourceSummary[];
-    /** With `sources`: the current records that have none. */
+    /** The default source has an empty name, and is listed for each of its attributes and scorecards. */
+    readonly sources: readonly SourceSummary[];
+    /** Once an import has named a source: the people who are left in the default one. */
     readonly unsourced?: number;
-    /** With `sources`: the first 1,000 people whose jobs give no answers. */
-    readonly withheld?: readonly Withheld[];
+    /** The first 1,000 people whose jobs give no answers. */
+    readonly withheld: readonly Withheld[];
   }[];
   readonly subjects: number;
   readonly enrolled: number;
@@ -175,11 +195,14 @@ export function summarizeState(state: State, maxRecordAgeS?: number): StateSumma
   const now = unixSeconds(systemClock);
 
   const describeSources = (dataset: Dataset) => {
-    const sources = listSources(state, dataset.id);
-    if (sources.length === 0) return {};
-
+    const all = listSources(state, dataset.id);
+    const unsourced = all.every(({ name }) => isDefault(name)) ? undefined : countUnsourced(state, dataset.id, now);
+    const sources = all.flatMap((source) => {
+      if (!isDefault(source.name)) return source;
+      return unsourced === 0 ? [] : { ...source, name: "" };
+    });
     const withheld = listWithheld(stores, dataset, { now, maxAgeS: maxRecordAgeS }, MAX_WITHHELD);
-    return { sources, unsourced: countUnsourced(state, dataset.id, now), withheld };
+    return { sources, withheld, ...(unsourced === undefined ? {} : { unsourced }) };
   };
   return {
     datasets: readDatasets(state.db).map(({ id, dataset, definition }) => ({

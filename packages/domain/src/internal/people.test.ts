@@ -8,7 +8,7 @@ import type { ImportReport } from "../internal.ts";
 import { day, income, mapping, papers, startS, World } from "../testing/world.ts";
 import { domainStatus, importRecords, registerSubject, renameSubject } from "./offline.ts";
 
-const [from, until] = [day(startS - 86_400 * 30), day(startS + 86_400 * 30)];
+const [from, until] = [day(startS - 86_400 * 30), "2099-12-31"];
 
 describe("changes to people", () => {
   /** Runs with the agent stopped. */
@@ -25,7 +25,7 @@ describe("changes to people", () => {
     writeFileSync(path, `employee,income,from,until,budget\n${rows.join("\n")}\n`);
     const { dataDir, account } = world;
     const source = { format: "csv", path } as const;
-    return offline(world, () => importRecords({ dataDir, account, source, mapping, mode: "correct" }));
+    return offline(world, () => importRecords({ dataDir, account, source, mapping }));
   };
   const valuesOf = async (world: World, subject?: Subject): Promise<readonly bigint[]> =>
     (await world.records(subject)).records.map(({ values }) => values[0] as bigint);
@@ -61,9 +61,7 @@ describe("changes to people", () => {
       JSON.stringify([{ employee: "E1", income: 60_000, from, until, budget: 3, ...married }]),
     );
     const columns = Object.fromEntries(Object.keys(papers).map((column) => [column, { column }]));
-    await offline(world, () =>
-      importRecords({ dataDir, account, source, mapping: { ...mapping, papers: columns }, mode: "correct" }),
-    );
+    await offline(world, () => importRecords({ dataDir, account, source, mapping: { ...mapping, papers: columns } }));
     const [shown] = (await world.records()).records;
     assert.ok(shown !== undefined);
     const owner = { subjectId: subjectIdOf(subject.publicKey, personOf(married)), nk: subject.nk };
@@ -80,8 +78,8 @@ describe("changes to people", () => {
     await assertCode(rename("E9", "E3"), "SUBJECT_UNKNOWN");
     await rename("E1", " E-10 ");
     assert.deepEqual(await valuesOf(world), [5_200_000n]);
-    const { subjects, corrected } = await take(world, [`E-10,53000,${from},${until},3`]);
-    assert.deepEqual([subjects, corrected, await valuesOf(world)], [0, 1, [5_300_000n]]);
+    const { subjects, added } = await take(world, [`E-10,53000,${from},${until},3`]);
+    assert.deepEqual([subjects, added, await valuesOf(world)], [0, 1, [5_300_000n]]);
   });
 
   it("an enrolled person keeps their key once a mixed-up identity document is corrected", async () => {

@@ -39,7 +39,7 @@ describe("a file that lists everyone", () => {
     assert.deepEqual((await world.records()).records, []);
     assert.equal((await importPay(world, pay, everyone)).ended, undefined);
 
-    assert.match(`${(await importPay(world, { E1: 52_000, E2: 1 }, everyone)).notes}`, /get answers again: E1\./);
+    await importPay(world, { E1: 52_000, E2: 1 }, everyone);
     world.publish();
     await world.quote();
     assert.equal((await world.records()).records[0]?.used, 2);
@@ -74,10 +74,11 @@ describe("unconfirmed records", () => {
     assert.equal(world.domain.info().maxRecordAgeS, 60 * DAY_S);
     await importPay(world, { E1: 52_000 });
 
-    wait(40 * DAY_S);
+    const today = startS - (startS % DAY_S);
+    wait(today + 40 * DAY_S - startS);
     assert.equal(getUnconfirmed(world)?.expiring, 0);
     wait(1);
-    assert.deepEqual(getUnconfirmed(world), { missing: 0, expiring: 1, expired: 0, expiresAt: startS + 60 * DAY_S });
+    assert.deepEqual(getUnconfirmed(world), { expiring: 1, expired: 0, expiresAt: today + 60 * DAY_S });
 
     wait(20 * DAY_S - 1);
     const check = await site.invite();

@@ -20,7 +20,7 @@ describe("a restored backup", () => {
     world.ask(since);
     await world.work();
     world.close();
-    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`, "correct");
+    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`);
     await world.open();
     world.publish();
     world.close();

@@ -50,7 +50,6 @@ import { createConsentPage } from "./consent/page.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { finishImport } from "./import/journal.ts";
 import { createMaintenanceWindow } from "./import/maintenance-window.ts";
-import type { ImportProgress } from "./import/report.ts";
 import { registerDomainMetrics, registerFreshnessMetrics } from "./metrics.ts";
 import { openStateIn } from "./open-state.ts";
 import {
@@ -222,15 +221,13 @@ async function lead(
         await finishImport(state, domain.datasets);
         return await work();
       });
-    const runImport = (order: ImportCommand, ended: AbortSignal, onProgress: ImportProgress) =>
-      change(() => applyImport(state, { ...order, onProgress }, ended));
     const maintenance = createMaintenanceWindow(domain, state, logger);
     const admin = await serveAdmin({
       dataDir: config.dataDir,
       account,
       handlers: {
-        import: runImport,
-        "import-source": runImport,
+        "import-source": (order: ImportCommand, ended, onProgress) =>
+          change(() => applyImport(state, { ...order, onProgress }, ended)),
         settle: (order: SettleCommand) => change(() => applySettlement(state, order, config.maxRecordAgeS)),
         register: (order: RegisterCommand) => change(() => applyRegistration(state, order)),
         codes: (order: CodesCommand) => createCodePage(state, order),

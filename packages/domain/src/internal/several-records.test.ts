@@ -32,10 +32,9 @@ it("a question is answered from the one record of its topic and time, under any 
   assert.equal(findPay(score, createRecord(1, createPay(7, 51))), undefined);
 });
 
-it("two current records, or a sum that has lost a part, give no answer", () => {
+it("two current records give no answer", () => {
   assert.equal(findPay(pay, createRecord(2, createPay(7))), "several");
-  assert.equal(findPay(pay, createRecord(1, createPay(7), { isDerived: true })), "several");
-  assert.equal(findPay(createRecord(1, { ...pay.body, isStaleSum: true })), "several");
+  assert.equal(findPay(pay, createRecord(1, createPay(7))), "several");
 });
 
 it("a scorecard gives no answer while another reference has one of its fields", () => {
@@ -44,10 +43,9 @@ it("a scorecard gives no answer while another reference has one of its fields", 
   assert.deepEqual([findScore(createDebt(1)), findScore(createDebt(2))], [score, "several"]);
 });
 
-it("the status lists people who have an attribute without a source under several references", () => {
+it("the status lists people who have an attribute under several references", () => {
   const list = (...records: StoredRecord[]) => listSeveralRecords(createStores(records), [dataset], 50);
   assert.deepEqual(list(pay, createRecord(2, createPay(7))), [["E1", "E2"]]);
   assert.deepEqual(list(score, createDebt(2)), [["E1", "E2"]]);
   assert.deepEqual(list(pay, createDebt(2)), []);
-  assert.deepEqual(list(pay, createRecord(2, createPay(7), { isDerived: true })), []);
 });

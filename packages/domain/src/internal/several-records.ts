@@ -2,7 +2,7 @@
 // reads a value.
 import { attributeOf, encodeStatement, listAttributes, type Statement } from "@quorate/proofs/internal";
 import type { Dataset } from "./context.ts";
-import { isUnsourced, isValidAt, type Records, type StoredRecord, toRecordData } from "./storage/records.ts";
+import { isValidAt, type Records, type StoredRecord, toRecordData } from "./storage/records.ts";
 import type { StoredSubject, Subjects } from "./storage/subjects.ts";
 
 type Stores = { readonly subjects: Subjects; readonly records: Records };
@@ -21,7 +21,6 @@ export function findOnlyRecord(
   const { nullifierTopic } = encodeStatement(statement);
   const [found, second] = current.filter(({ body }) => body.topic === nullifierTopic);
   if (found === undefined) return undefined;
-  if (found.body.isStaleSum) return "several";
   return second !== undefined || related.some(({ subjectId }) => subjectId !== found.subjectId) ? "several" : found;
 }
 
@@ -31,19 +30,6 @@ export function listSeveralRecords(
   datasets: readonly Dataset[],
   time: number,
 ): readonly (readonly string[])[] {
-  const unsourced = {
-    of: (subjectId: number, datasetId: number) => records.of(subjectId, datasetId).filter(isUnsourced),
-  };
-  return listSeveralAmong(unsourced, datasets, subjects.listSharedIdentities(), time);
-}
-
-/** Like {@link listSeveralRecords}, among groups of subjects who share an identity. */
-export function listSeveralAmong(
-  records: Pick<Records, "of">,
-  datasets: readonly Dataset[],
-  groups: readonly (readonly StoredSubject[])[],
-  time: number,
-): readonly (readonly string[])[] {
   const hasSeveral = (dataset: Dataset, group: readonly StoredSubject[]): boolean => {
     const held = group.flatMap((subject) => [
       ...new Set(listValid(records, dataset, [subject], time).flatMap((record) => getAttributes(dataset, record))),
@@ -51,7 +37,8 @@ export function listSeveralAmong(
     return new Set(held).size < held.length;
   };
 
-  return groups
+  return subjects
+    .listSharedIdentities()
     .filter((group) => datasets.some((dataset) => hasSeveral(dataset, group)))
     .map((group) => group.map(({ reference }) => reference));
 }

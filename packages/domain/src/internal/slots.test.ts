@@ -74,7 +74,7 @@ describe("record slots", () => {
     await world.restart();
     assert.equal((await world.records()).root, tree.root);
     world.close();
-    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`, "correct");
+    await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`);
     await world.open();
     world.publish();
     const [first, second, third, corrected] = slots(world);

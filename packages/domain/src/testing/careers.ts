@@ -25,7 +25,7 @@ export function createScore(validFrom = 0, validUntil: number = NO_END): RecordB
   return { topic, values: [1n, 2n], validFrom, validUntil, budget: 20 };
 }
 
-/** A job that has always paid 100, with a reference such as `a/1`. */
+/** A job that has always paid 100, with a reference such as `a/1`, or `:0/1` in the default source. */
 export function createJob(reference: string, changes: Partial<Job> = {}): Job {
   const [source = "", number = ""] = reference.split("/");
   const dates = { startsAt: 0, endsAt: NO_END, since: 0, through: 0, listedAt: 0 };
@@ -40,8 +40,8 @@ export function createJob(reference: string, changes: Partial<Job> = {}): Job {
   };
 }
 
-/** A subject's record without a source. */
+/** A subject's stored record. */
 export function createRecord(subjectId: number, body: RecordBody, changes: Partial<StoredRecord> = {}): StoredRecord {
   const unplaced = { leaf: undefined, slot: undefined, placed: undefined };
-  return { id: 1, datasetId: 1, subjectId, body, ...unplaced, confirmedAt: 0, isDerived: false, ...changes };
+  return { id: 1, datasetId: 1, subjectId, body, ...unplaced, confirmedAt: 0, ...changes };
 }

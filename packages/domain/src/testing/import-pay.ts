@@ -9,12 +9,12 @@ import { day, mapping, startS, type World } from "./world.ts";
 export function importPay(
   { dataDir, state }: World,
   pay: Readonly<Record<string, number | "">>,
-  { lists, ...settings }: Partial<ImportCommand> & Pick<ImportMapping, "lists"> = {},
+  { lists = "changes", ...settings }: Partial<ImportCommand> & Pick<ImportMapping, "lists"> = {},
 ): Promise<ImportReport> {
   const path = join(dataDir, "pay.csv");
   const rows = Object.entries(pay).map((cells) => `${cells.join()},${day(startS - 30 * 86_400)},,3\n`);
   writeFileSync(path, `employee,income,from,until,budget\n${rows.join("")}`);
 
-  const command = { source: { format: "csv", path }, mapping: { ...mapping, lists }, mode: "correct" } as const;
+  const command = { source: { format: "csv", path }, mapping: { ...mapping, lists } } as const;
   return applyImport(state, { ...command, ...settings }, new AbortController().signal).finally(() => rmSync(path));
 }

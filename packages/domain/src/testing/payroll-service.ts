@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
+import { brotliDecompressSync } from "node:zlib";
 import type { DatasetDefinition, IdentityDocument, ScorecardDefinition, Statement } from "@quorate/proofs/internal";
 import { type KeyAccount, keyAccountFrom } from "@quorate/service/internal";
 import { testHash } from "@quorate/testkit";
@@ -82,15 +83,29 @@ export class PayrollFiles {
   readonly #t: TestContext;
   readonly #folder: Pick<World, "dataDir" | "state">;
 
-  constructor(t: TestContext, folder: Pick<World, "dataDir" | "state">) {
-    t.mock.timers.enable({ apis: ["Date"], now: startS * 1_000 });
+  protected constructor(t: TestContext, folder: Pick<World, "dataDir" | "state">) {
     this.#t = t;
     this.#folder = folder;
   }
 
   /** With an empty state and no agent, which is much faster than a world. */
   static open(t: TestContext, definition: DatasetDefinition = payroll): PayrollFiles {
+    const files = PayrollFiles.#openFolder(t, startS);
+    const insert = files.state.db.prepare("INSERT INTO dataset (dataset, definition) VALUES ('0x01', ?)");
+    insert.run(JSON.stringify(definition));
+    return files;
+  }
+
+  /** With a database in `released/`, which 0.6.0 wrote, at a time in Unix seconds. */
+  static upgrade(t: TestContext, name: string, time: number): PayrollFiles {
+    const packed = readFileSync(new URL(`released/${name}.db.br`, import.meta.url));
+    return PayrollFiles.#openFolder(t, time, brotliDecompressSync(packed));
+  }
+
+  static #openFolder(t: TestContext, time: number, database?: Uint8Array): PayrollFiles {
+    t.mock.timers.enable({ apis: ["Date"], now: time * 1_000 });
     const dataDir = mkdtempSync(join(tmpdir(), "quorate-payroll-"));
+    if (database !== undefined) writeFileSync(join(dataDir, "domain.db"), database);
     const state = openState(dataDir, account);
     t.after(() => {
       state.close();
@@ -98,7 +113,6 @@ export class PayrollFiles {
     });
 
     state.db.exec("PRAGMA synchronous = OFF");
-    state.db.prepare("INSERT INTO dataset (dataset, definition) VALUES ('0x01', ?)").run(JSON.stringify(definition));
     return new PayrollFiles(t, { dataDir, state });
   }
 
@@ -141,7 +155,7 @@ export class PayrollFiles {
     };
     const source = { format: "csv", path } as const;
     const asOf = sourceName && day(this.now);
-    return { source, mapping, mode: "correct", sourceName, asOf, ...settings };
+    return { source, mapping, sourceName, asOf, ...settings };
   }
 
   /** The income that a question about a reference would be answered from, or why there is none. */
@@ -185,6 +199,7 @@ export class PayrollService extends PayrollFiles {
 
   constructor(t: TestContext, world: World) {
     super(t, world);
+    t.mock.timers.enable({ apis: ["Date"], now: startS * 1_000 });
     this.world = world;
   }
 

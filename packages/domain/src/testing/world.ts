@@ -50,11 +50,13 @@ import { keccak256, recoverAddress, zeroAddress } from "viem";
 import { type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
 import { type DomainConfig, parseDomainConfig } from "../internal/config.ts";
 import type { Mailbox } from "../internal/consent/mailbox.ts";
-import type { Identity } from "../internal/context.ts";
+import { type Dataset, type Identity, readDatasets } from "../internal/context.ts";
 import { createDomain, type Domain, type DomainStep } from "../internal/domain.ts";
 import type { ImportMapping } from "../internal/import/mapping.ts";
-import { importRecords, initDomain, registerSubject } from "../internal/offline.ts";
+import { runImport } from "../internal/import/run.ts";
+import { initDomain, registerSubject } from "../internal/offline.ts";
 import { openState } from "../internal/open-state.ts";
+import { createPacer } from "../internal/pacer.ts";
 import type { ProverPort } from "../internal/serving/answer-context.ts";
 import type { State } from "../internal/storage/state.ts";
 import { FakeMarket, type FakeOutbox, fakeOutbox } from "./fake-market.ts";
@@ -103,6 +105,7 @@ export const day = (unixS: number): string => new Date(unixS * 1000).toISOString
 /** Columns of the files that {@link World.importCsv} takes. */
 export const mapping: ImportMapping = {
   version: 1,
+  lists: "changes",
   subject: { column: "employee" },
   records: [
     {
@@ -182,10 +185,14 @@ export class World implements Disposable {
     this.dataset = made.dataset;
   }
 
-  async importCsv(text: string, mode: "add" | "correct" = "add"): Promise<void> {
+  /** Imports changes while the agent is stopped, at the time when tests start. */
+  async importCsv(text: string): Promise<void> {
     const path = join(this.dataDir, "records.csv");
     writeFileSync(path, text);
-    await importRecords({ dataDir: this.dataDir, account, source: { format: "csv", path }, mapping, mode });
+    const state = openState(this.dataDir, account);
+    const [dataset] = readDatasets(state.db) as [Dataset];
+    const command = { source: { format: "csv", path }, mapping, asOf: day(startS), allowEnding: 99 } as const;
+    await runImport({ ...command, state, dataset, now: startS, pacer: createPacer() }).finally(() => state.close());
     rmSync(path);
   }
 

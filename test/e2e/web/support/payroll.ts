@@ -33,6 +33,7 @@ export async function importJobs(access: StateAccess, jobs: readonly Job[], { ad
   const day = (offset: number): string => new Date(Date.now() + offset * DAY_MS).toISOString().slice(0, 10);
   const mapping = {
     version: 1,
+    lists: "changes",
     subject: column("reference"),
     papers: { name: column("name"), birthDate: column("birthDate"), documentNumber: column("documentNumber") },
     records: [
@@ -46,5 +47,12 @@ export async function importJobs(access: StateAccess, jobs: readonly Job[], { ad
       },
     ],
   };
-  await importRecords({ ...access, source: { format: "json", path }, mapping, mode: "correct", isNew: true, addUp });
+  await importRecords({
+    ...access,
+    source: { format: "json", path },
+    mapping,
+    isNew: true,
+    addUp,
+    allowEnding: jobs.length,
+  });
 }

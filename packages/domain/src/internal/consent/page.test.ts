@@ -19,7 +19,7 @@ const friend = { name: "Sam Friend", birthDate: "1991-02-03", documentNumber: "F
 async function importIncome(world: World, amount: number, reference = "E1"): Promise<void> {
   const period = `${day(startS - 86_400 * 30)},${day(startS + 86_400 * 30)}`;
   world.close();
-  await world.importCsv(`employee,income,from,until,budget\n${reference},${amount},${period},3\n`, "correct");
+  await world.importCsv(`employee,income,from,until,budget\n${reference},${amount},${period},3\n`);
   await world.open();
 }
 

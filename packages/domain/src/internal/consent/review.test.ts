@@ -30,7 +30,7 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
   assert.equal(await review(subject), "shown");
   assert.equal(await review(undefined), "unknownLogin");
   assert.equal(await review({ ...subject, person: NOBODY }), "noIdentity");
-  assert.equal(await review({ ...subject, id: subject.id + 1 }), "noRecord");
+  assert.equal(await review({ ...subject, id: subject.id + 1, reference: "E2" }), "noRecord");
   assert.equal(await review(subject, {}, about({ asOf: 1 })), "noRecord");
   assert.equal(await review(subject, { config: { ...visit.config, maxRecordAgeS: -Infinity } }), "noRecord");
   assert.equal(await review(subject, twice), "severalRecords");
@@ -49,31 +49,16 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
   }
 });
 
-test("another reference opens a record only if it's part of its sum", async (t) => {
+test("another reference opens a record only if it's that of one of its jobs", async (t) => {
   const { visit, link, subject } = await openVisit(t);
-  const { stored } = (await reviewLink(visit, link, subject)) as Review;
-  t.mock.method(visit.records, "of", () => [{ ...stored, body: { ...stored.body, sumOf: [subject.id, 7] } }]);
-  t.mock.method(visit.subjects, "withIdentity", () => [subject]);
-
-  assert.partialDeepStrictEqual(await reviewLink(visit, link, { ...subject, id: 7 }), {
-    signedInId: 7,
-    subject: { id: subject.id },
-  });
-  assert.equal(await reviewLink(visit, link, { ...subject, id: 8 }), "noRecord");
-});
-
-test("another reference opens a record from jobs only if one of them took it over", async (t) => {
-  const { visit, link, subject } = await openVisit(t);
-  const { stored } = (await reviewLink(visit, link, subject)) as Review;
   const other = { ...subject, id: 7, reference: "E7" };
-  const review = (isDerived: boolean, opened: StoredSubject) => {
-    const records = { ...visit.records, of: () => [{ ...stored, isDerived }] };
+  const review = (opened: StoredSubject) => {
     const byLogin = (login: string) => (login === other.reference ? opened : undefined);
-    return reviewLink({ ...visit, records, subjects: { ...visit.subjects, byLogin } }, link, other);
+    return reviewLink({ ...visit, subjects: { ...visit.subjects, byLogin } }, link, other);
   };
 
-  assert.partialDeepStrictEqual(await review(true, subject), { signedInId: 7, subject: { id: subject.id } });
-  assert.deepEqual([await review(true, other), await review(false, subject)], ["noRecord", "noRecord"]);
+  assert.partialDeepStrictEqual(await review(subject), { signedInId: 7, subject: { id: subject.id } });
+  assert.equal(await review(other), "noRecord");
 });
 
 test("a record that an import ends during the comparison isn't shown", async (t) => {

@@ -71,10 +71,8 @@ export async function reviewLink(
   const stored = findOnlyRecord(context, dataset, signedIn, statement);
   const subject = typeof stored === "object" ? subjects.byId(stored.subjectId) : signedIn;
   // Equal ID details alone don't open another reference's record.
-  const isInSum = typeof stored === "object" && stored.body.sumOf?.includes(signedIn.id) === true;
-  const isFromJobs = typeof stored === "object" && stored.isDerived;
-  const isTakenOver = isFromJobs && subjects.byLogin(signedIn.reference, context.now())?.id === subject.id;
-  if (subject.id !== signedIn.id && !isInSum && !isTakenOver) return "noRecord";
+  const isOwn = subject.id === signedIn.id || subjects.byLogin(signedIn.reference, context.now())?.id === subject.id;
+  if (!isOwn) return "noRecord";
 
   const match = await matchPerson(context, link, subject);
   if (match === "other") return "otherPerson";

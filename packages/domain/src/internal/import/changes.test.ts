@@ -12,13 +12,14 @@ const NOW = 1_000_000;
 const dataset = createDataset();
 const papers = getPapers(1);
 const renewed = { ...papers, documentNumber: "NEW 1" };
-const unsourced = [{ body: createPay(1), confirmedAt: NOW }];
 const toCareer = (...jobs: Job[]) => ({ jobs, doubts: [] });
+const unsourced = toCareer(createJob(":0/E2"));
 
-/** Subject 1 is from a source. Subject 2 is the same person, without one. */
+/** Subject 1 is from a source. Subject 2 is the same person, and was registered. */
 function openWriter(t: TestContext) {
   const { state } = PayrollFiles.open(t);
-  saveSource(state, 1, { name: "a", asOf: 0, importedAt: 0, attributes: ["income"], jobs: 1, heldBack: 0 });
+  for (const name of ["a", ":0"])
+    saveSource(state, 1, { name, asOf: 0, importedAt: 0, attributes: ["income"], jobs: 1, heldBack: 0 });
   const write = createChangeWriter(state, [dataset], dataset, NOW);
   const person = personOf(papers);
   write({ subjectId: 1, added: { reference: "a/1", person, papers, isSourced: true } });
@@ -44,15 +45,12 @@ it("a career is indexed by its first hold from now on, and by the oldest of seve
   assert.deepEqual(index({ values: [], endsAt: 9 }), [null, null]);
 });
 
-it("a record without a source, or other ID details, update the holds of all of a person's references", (t) => {
+it("a job in the default source, or other ID details, update the holds of all of a person's references", (t) => {
   const { write } = openWriter(t);
   write({ subjectId: 1, career: toCareer(createJob("a/1")) });
-  assert.equal(write({ subjectId: 2, unsourced })[0], 0);
-  assert.equal(write({ subjectId: 2, unsourced: [], career: toCareer() })[0], null);
-  assert.equal(write({ subjectId: 1, unsourced })[0], 0);
-
-  write({ subjectId: 1, unsourced: [] });
-  assert.equal(write({ subjectId: 2, papers: renewed, unsourced })[0], null);
+  assert.equal(write({ subjectId: 2, career: unsourced })[0], 0);
+  assert.equal(write({ subjectId: 2, career: toCareer() })[0], null);
+  assert.equal(write({ subjectId: 2, papers: renewed, career: unsourced })[0], null);
   assert.equal(write({ subjectId: 2, papers })[0], 0);
 });
 
@@ -73,7 +71,7 @@ it("a subject from a source is named after a current job, and others keep their 
 it("new ID details give a person's records new leaves", (t) => {
   const { write, subjects, records } = openWriter(t);
   subjects.enroll(2, [1n, 2n], 3n);
-  write({ subjectId: 2, unsourced });
+  write({ subjectId: 2, career: unsourced });
   const [before] = records.of(2, 1);
 
   // A consent to the hosted copy outlasts details that didn't change.

@@ -1,10 +1,10 @@
 // Writes what an import decided about a person. It can't be refused, since the import is committed by then.
 import { type IdentityDocument, NO_END } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
-import { type Career, deriveRecords, listTurningPoints, toReference } from "../sources/career.ts";
+import { type Career, deriveRecords, groupJobs, listTurningPoints } from "../sources/career.ts";
 import { openHoldStores, readHolds } from "../sources/holds.ts";
 import { isLasting } from "../sources/jobs.ts";
-import type { WantedRecord } from "../storage/records.ts";
+import { isDefault, toReference } from "../sources/names.ts";
 import { listSources } from "../storage/sources.ts";
 import type { State } from "../storage/state.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
@@ -16,8 +16,6 @@ export type SubjectChange = {
   readonly added?: Omit<StoredSubject, "id"> | undefined;
   /** Corrected ID details. */
   readonly papers?: IdentityDocument | undefined;
-  /** All of their records without a source in the dataset. */
-  readonly unsourced?: readonly WantedRecord[] | undefined;
   readonly career?: Career | undefined;
 };
 
@@ -30,7 +28,7 @@ export function createChangeWriter(
 ): (change: SubjectChange) => void {
   const stores = openHoldStores(state);
   const { subjects, records, careers } = stores;
-  const hasSources = listSources(state, dataset.id).length > 0;
+  const kinds = new Set(listSources(state, dataset.id).map(({ name }) => isDefault(name)));
 
   const writeSubject = ({ subjectId: id, added, papers }: SubjectChange): StoredSubject => {
     if (added !== undefined) subjects.add({ id, ...added });
@@ -53,9 +51,10 @@ export function createChangeWriter(
 
   const writeCareer = (subject: StoredSubject, career: Career): void => {
     const lasting = career.jobs.filter((job) => isLasting(job, now));
-    const oldestListing = lasting.length > 1 ? Math.min(...lasting.map(({ listedAt }) => listedAt)) : undefined;
+    const several = groupJobs(lasting).flatMap((group) => (group.length > 1 ? group : []));
+    const oldestListing = several.length > 0 ? Math.min(...several.map(({ listedAt }) => listedAt)) : undefined;
     careers.save(subject, dataset.id, career, { heldFrom: findHeldFrom(subject, career), oldestListing });
-    records.replace(dataset, subject, deriveRecords(dataset.definition, career), true);
+    records.replace(dataset, subject, deriveRecords(dataset.definition, career));
 
     // Their earlier number may be given to someone else.
     const references = lasting.map(toReference);
@@ -66,11 +65,10 @@ export function createChangeWriter(
 
   return (change) => {
     const subject = writeSubject(change);
-    if (change.unsourced !== undefined) records.replace(dataset, subject, change.unsourced, false);
     if (change.career !== undefined) writeCareer(subject, change.career);
-    if ((change.unsourced ?? change.papers) === undefined || !hasSources) return;
+    if (change.added !== undefined || (change.papers === undefined && kinds.size < 2)) return;
 
-    // A record without a source holds back the jobs under any of the person's references.
+    // A job in the default source holds back the named ones under any of the person's references.
     for (const other of subjects.withIdentity(subject)) {
       const career = other.id === subject.id && change.career ? undefined : careers.of(other.id, dataset.id);
       if (career !== undefined) writeCareer(other, career);

@@ -1,5 +1,5 @@
 import { personOf } from "@quorate/proofs/internal";
-import { toReference } from "../sources/career.ts";
+import { toReference } from "../sources/names.ts";
 import { createErasures } from "../storage/erasures.ts";
 import { createSubjects, differingParts } from "../storage/subjects.ts";
 import type { MappedRow } from "./mapper.ts";

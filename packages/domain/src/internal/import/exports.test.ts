@@ -14,7 +14,6 @@ import { createRecords } from "../storage/records.ts";
 import type { State } from "../storage/state.ts";
 import { createSubjects } from "../storage/subjects.ts";
 import type { ImportMapping } from "./mapping.ts";
-import type { ImportMode } from "./report.ts";
 import type { ImportSource } from "./rows.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-office-"));
@@ -25,7 +24,7 @@ const mapping: ImportMapping = {
   version: 1,
   subject: column("id"),
   records: [
-    { attribute: "income", value: column("income"), validFrom: "2026-01-01", validUntil: "2026-12-31", budget: 20 },
+    { attribute: "income", value: column("income"), validFrom: "2026-01-01", validUntil: "2099-12-31", budget: 20 },
   ],
 };
 const withPapers: ImportMapping = {
@@ -43,9 +42,6 @@ type Try = {
   readonly header?: number;
   readonly hiddenRows?: "keep" | "skip";
   readonly format?: "csv" | "json";
-  readonly mode?: ImportMode;
-  readonly isNew?: boolean | readonly string[];
-  readonly leaveOut?: readonly string[];
 };
 
 function second(text: string, count: number | "unsaid"): ImportMapping {
@@ -70,9 +66,6 @@ async function take(world: World, bytes: string | Uint8Array, how: Try = {}): Pr
     account: world.account,
     source,
     mapping: how.times === undefined ? (how.mapping ?? mapping) : second(String(bytes), how.times),
-    mode: how.mode ?? "add",
-    isNew: how.isNew,
-    leaveOut: how.leaveOut,
   });
   return readValues(world);
 }
@@ -413,22 +406,6 @@ describe("an organization's export", () => {
       });
     });
   }
-
-  it("corrects nothing if it lists one person twice", async () => {
-    await within(async (world) => {
-      const both = "id,income\nE1,30000\nE1,45000\n";
-      await assert.rejects(take(world, both, { mode: "correct" }), /line 3: VALIDITY_OVERLAPS: An earlier row/);
-      await assert.rejects(
-        take(world, "id,income\nE1,30000\nE1,30000\n"),
-        /line 3: .* says the same.* Leave one out\.$/,
-      );
-      await take(world, euros("30000"));
-      await assert.rejects(take(world, both, { mode: "correct" }), /line 3: VALIDITY_OVERLAPS/);
-      assert.deepEqual(readValues(world), ["E1 30000"]);
-      const papers = `${people}\nE1,Ada,1990-05-17,X1,5\nE1,Lou,1985-02-03,P2,6\n`;
-      await assert.rejects(take(world, papers, { mode: "correct", mapping: withPapers }), /line 3: PAPERS_DIFFER/);
-    });
-  });
 });
 
 it("warns about a wrong total, empty values, rows inside a cell and missing people", async () => {
@@ -441,7 +418,6 @@ it("warns about a wrong total, empty values, rows inside a cell and missing peop
         account,
         source: { ...source, ...overrides },
         mapping: { ...mapping, ignore: ["note"] },
-        mode: "correct",
       } as const;
       return (await importRecords(order)).notes?.join("\n") ?? "";
     };
@@ -449,7 +425,7 @@ it("warns about a wrong total, empty values, rows inside a cell and missing peop
     const damaged = 'A,,\nB,600,"left\nC,700,27"\nTotal,1800,';
     await assert.rejects(notesOf(damaged), /Is line 5 a total, or data\? .*--skip-lines 5 or --keep-lines 5/);
     const notes = await notesOf(damaged, { skipLines: [5] });
-    assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*stay valid: A, C\./);
+    assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*jobs end: C\./);
     assert.doesNotMatch(notes, /00/);
   });
 });
@@ -476,15 +452,11 @@ it("rejects a query with a duplicate column name if the mapping uses it", async 
 
 describe("identity documents", () => {
   const row = (name: string, passport: string): string => `${people}\nE1,${name},1975-02-03,${passport},5\n`;
-  const correct = { mode: "correct", mapping: withPapers } as const;
+  const correct = { mapping: withPapers } as const;
 
   it("are corrected when mistyped or renewed, and the records remain", async () => {
     await within(async (world) => {
       await take(world, row("Jorg", "L1"), { mapping: withPapers });
-      await assert.rejects(
-        take(world, row("Jörg", "L2"), { mapping: withPapers }),
-        /PAPERS_DIFFER: The document number is .*--correct/,
-      );
       assert.deepEqual(await take(world, row("Jörg", "L2"), correct), ["E1 5"]);
     });
   });
@@ -516,7 +488,7 @@ describe("identity documents", () => {
       const { dataDir, account } = world;
       const source = { format: "csv", path } as const;
       const order = { dataDir, account, source, ...correct };
-      await assert.rejects(importRecords(order), /PAPERS_DIFFER: "E1" would become somebody else.*--new-papers/);
+      assert.equal((await importRecords(order)).heldBack?.[0]?.reason, "identity");
       const report = await importRecords({ ...order, newPapers: ["E1"] });
       assert.deepEqual(report.toEnrol, ["E1"]);
       inState((state) => {
@@ -534,29 +506,12 @@ describe("identity documents", () => {
       const both = (one: string, other: string): string => `${people}\n4001,${one},48000\n4002,${other},72000\n`;
       await take(world, both(maria as string, karl as string), { mapping: withPapers });
       const swapped = take(world, both(karl as string, maria as string), correct);
-      await assert.rejects(swapped, /line 2: PAPERS_DIFFER: "4001" .*\n.*line 3: PAPERS_DIFFER: "4002"/);
+      await assert.rejects(swapped, /other people's ID details/);
       const path = join(dir, "passport.csv");
       writeFileSync(path, both("Maria Weber,1980-01-02,M2", karl as string));
       const { dataDir, account } = world;
       const report = await importRecords({ dataDir, account, source: { format: "csv", path }, ...correct });
       assert.deepEqual(report.newPapers, [{ reference: "4001", parts: ["documentNumber"] }]);
-    });
-  });
-
-  it("or references that resemble a known person's need confirmation that the person is new", async () => {
-    await within(async (world) => {
-      await take(world, `${people}\n0042,Maria Weber,1980-01-02,M1,5\n`, { mapping: withPapers });
-      const again = `${people}\n42,Lou Low,1990-01-02,L1,6\n4030,"Weber, Maria",1980-01-02,m-1,7\n`;
-      await assert.rejects(
-        take(world, again, correct),
-        /line 2: SUBJECT_SIMILAR: "42" .*"0042".*\n.*line 3: SUBJECT_SIMILAR: "4030" .* ID details of "0042"/,
-      );
-      await assert.rejects(
-        take(world, again, { ...correct, isNew: ["42"] }),
-        /1 problem:\n {2}line 3: SUBJECT_SIMILAR/,
-      );
-      assert.deepEqual(await take(world, again, { ...correct, isNew: ["42"], leaveOut: ["4030"] }), ["0042 5", "42 6"]);
-      assert.deepEqual(await take(world, again, { ...correct, isNew: true }), ["0042 5", "42 6", "4030 7"]);
     });
   });
 });
@@ -566,11 +521,13 @@ it("warns about a file that is cut off in its last value, but not about a missin
     const source = { format: "csv", path: join(dir, "cut.csv") } as const;
     const notesOf = async (last: string): Promise<string> => {
       writeFileSync(source.path, `id,income\nA,50000\nB,160000\nC,${last}`);
-      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+      return (await importRecords({ dataDir, account, source, mapping })).notes?.join("\n") ?? "";
     };
     assert.match(await notesOf("61"), /^The file may be cut off: line 4 /);
     assert.equal((await notesOf("61000")) + (await notesOf("61\n")), "");
-    await assert.rejects(notesOf("=12*5000"), /line 4: VALUE_INVALID: .* formula that wasn't calculated/);
+
+    writeFileSync(source.path, "id,income\nC,=12*5000");
+    await assert.rejects(importRecords({ dataDir, account, source, mapping }), /formula that wasn't calculated/);
   });
 });
 
@@ -579,7 +536,7 @@ it("warns about an amount split at its comma, but not about an adjacent column o
     const source = { format: "csv", path: join(dir, "split.csv") } as const;
     const notesOf = async (text: string): Promise<string> => {
       writeFileSync(source.path, text);
-      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+      return (await importRecords({ dataDir, account, source, mapping })).notes?.join("\n") ?? "";
     };
     assert.match(await notesOf("id,income,note\nA,50000,\nB,58,291\n"), /^A comma may have split .* lines: 3\./);
     assert.equal(
@@ -604,12 +561,13 @@ describe("a workbook", () => {
     await within(async (world) => {
       await assert.rejects(take(world, bytes), /hides line 3.*--hidden-rows keep or --hidden-rows skip.*`hiddenRows`/);
       assert.deepEqual(await take(world, bytes, { hiddenRows: "skip" }), ["E1 10"]);
-      assert.deepEqual(await take(world, bytes, { hiddenRows: "keep", mode: "correct" }), ["E1 10", "E2 20"]);
+      assert.deepEqual(await take(world, bytes, { hiddenRows: "keep" }), ["E1 10", "E2 20"]);
     });
   });
 
   it("is rejected for an unreliable cell, but only in a mapped column", async () => {
-    const merged = row(cell("E1") + cell("10", 'number-rows-spanned="2"')) + row(`${cell("E2")}<covered-table-cell/>`);
+    const covered = [2, 3, 4, 5, 6, 7, 8].map((n) => row(`${cell(`E${n}`)}<covered-table-cell/>`));
+    const merged = row(cell("E1") + cell("10", 'number-rows-spanned="8"')) + covered.join("");
     await within(async (world) => {
       await assert.rejects(
         take(world, ods(row(error + cell("10")))),

@@ -239,14 +239,13 @@ describe("an import", () => {
     await world.init();
     await work(world);
   }
-  const load = (world: World, rows: readonly string[], mode: "add" | "correct" = "add") =>
+  const load = (world: World, rows: readonly string[]) =>
     importRecords({
       dataDir: world.dataDir,
       account: world.account,
       dataset: "payroll",
       source: { format: "csv", path: file("load.csv", [header, ...rows, ""].join("\n")) },
       mapping: JSON.stringify(simple),
-      mode,
     });
   const refusedFor = async (promise: Promise<unknown>): Promise<readonly (readonly [number, string])[]> => {
     try {
@@ -258,11 +257,11 @@ describe("an import", () => {
     return assert.fail("it was imported");
   };
 
-  it("is atomic: one bad row at the end imports nothing", async () => {
+  it("is atomic: one row without a reference at the end imports nothing", async () => {
     await withWorld(async (world) => {
-      const rows = Array.from({ length: 1_200 }, (_, n) => `E${n},${n},2026-01-01,2026-12-31,5`);
-      const problems = await refusedFor(load(world, [...rows, "E9999,x,2026-01-01,2026-12-31,5"]));
-      assert.deepEqual(problems, [[1_202, "VALUE_INVALID"]]);
+      const rows = Array.from({ length: 1_200 }, (_, n) => `E${n},${n},2026-01-01,2099-12-31,5`);
+      const problems = await refusedFor(load(world, [...rows, ",1,2026-01-01,2026-12-31,5"]));
+      assert.deepEqual(problems, [[1_202, "SUBJECT_MISSING"]]);
       const nothing = await domainStatus({ dataDir: world.dataDir, account: world.account });
       assert.deepEqual([nothing.subjects, nothing.datasets[0]?.records], [0, 0]);
       assert.deepEqual(await load(world, rows), {
@@ -271,7 +270,6 @@ describe("an import", () => {
         added: 1_200,
         corrected: 0,
         unchanged: 0,
-        isNobodyCurrent: true,
       });
       const all = await domainStatus({ dataDir: world.dataDir, account: world.account });
       assert.deepEqual([all.subjects, all.datasets[0]?.records, all.datasets[0]?.pending], [1_200, 1_200, 0]);

@@ -4,8 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it, type TestContext } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { systemClock } from "@quorate/core/internal";
 import { createMetrics } from "@quorate/service/internal";
-import { getPapers, openEndedIncome, type PayRow, PayrollService } from "../../testing/payroll-service.ts";
+import {
+  getPapers,
+  openEndedIncome,
+  type PayRow,
+  PayrollFiles,
+  PayrollService,
+} from "../../testing/payroll-service.ts";
 import { papers } from "../../testing/world.ts";
 import { registerFreshnessMetrics } from "../metrics.ts";
 import { openState } from "../open-state.ts";
@@ -90,7 +97,7 @@ it("monthly imports leave no rows behind, and the counts stay true", async (t) =
   const countRows = () => world.state.db.prepare("SELECT count(*) AS n FROM record").get()?.n;
 
   for (const pay of [1, 2, 3]) {
-    await service.take(undefined, [["E1", papers, pay], ...staff(pay).slice(pay)]);
+    await service.take(undefined, [["E1", papers, pay], ...staff(pay).slice(pay)], { allowEnding: 1 });
     world.publish();
     world.domain.collect();
     service.wait(30);
@@ -101,7 +108,7 @@ it("monthly imports leave no rows behind, and the counts stay true", async (t) =
 });
 
 it("a mapping's fixed last day is announced a month ahead, and until an import moves it", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   const take = (validUntil: string) =>
     service.take(undefined, staff(1), { mapping: { lists: "changes", records: [{ ...openEndedIncome, validUntil }] } });
   const countEnding = () => service.status().unconfirmed.ending?.records;
@@ -112,18 +119,13 @@ it("a mapping's fixed last day is announced a month ahead, and until an import m
   service.wait(1);
   assert.equal(countEnding(), PEOPLE);
   const ownDates = [{ ...openEndedIncome, validUntil: { column: "last day" } }];
-  await service.take(undefined, [["X", 99, 1]], { mapping: { lists: "changes", records: ownDates } });
+  await service.take(undefined, staff(1).slice(0, 1), { mapping: { lists: "changes", records: ownDates } });
   assert.equal(countEnding(), PEOPLE);
 
   const metrics = createMetrics({ defaults: false });
-  registerFreshnessMetrics(metrics, service.world.state, undefined, service.world.clock);
+  registerFreshnessMetrics(metrics, service.state, undefined, systemClock);
   assert.match(await metrics.registry.metrics(), /^quorate_domain_records_ending\{dataset="payroll"\} 60$/m);
 
-  // A stored database may lack it.
-  service.world.state.db.exec("DELETE FROM fixed_end");
-  assert.equal(countEnding(), PEOPLE);
-
-  await service.take(undefined, [["X", 99, 1, "2026-12-30"]], { mapping: { lists: "changes", records: ownDates } });
   service.wait(35);
   assert.deepEqual([(await take("2026-12-31")).isNobodyCurrent, countEnding()], [true, PEOPLE]);
   assert.deepEqual([(await take("2027-12-31")).isNobodyCurrent, countEnding()], [undefined, undefined]);

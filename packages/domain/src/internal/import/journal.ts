@@ -71,19 +71,32 @@ export function recoverImport(state: State, datasets: readonly Dataset[]): void 
   });
 }
 
+/** Lists what's left of a committed import. */
+export function readCommitted(state: State): {
+  readonly datasetId?: number;
+  readonly changes: readonly SubjectChange[];
+} {
+  const [first, ...chunks] = state.db.prepare("SELECT line, body FROM staged ORDER BY line").all();
+  if (first?.line !== COMMIT_LINE) return { changes: [] };
+  return { datasetId: openLine(state, first), changes: chunks.flatMap((row) => openLine<SubjectChange[]>(state, row)) };
+}
+
+function openLine<T>({ vault }: State, { line, body }: Record<string, unknown>): T {
+  return vault.open(`staged/${line}`, body as Uint8Array);
+}
+
 /** The function writes one chunk, and returns false if none was left. */
 function createChunkWriter(
   state: State,
   datasets: readonly Dataset[],
   onProgress?: (subjects: number) => void,
 ): () => boolean {
-  const { db, vault } = state;
+  const { db } = state;
   const selectNext = db.prepare("SELECT line, body FROM staged WHERE line >= ? ORDER BY line LIMIT 1");
   const drop = db.prepare("DELETE FROM staged WHERE line = ?");
-  const open = <T>({ line, body }: Record<string, unknown>): T => vault.open(`staged/${line}`, body as Uint8Array);
 
   const first = selectNext.get(COMMIT_LINE);
-  const dataset = first?.line === COMMIT_LINE ? datasets.find(({ id }) => id === open(first)) : undefined;
+  const dataset = first?.line === COMMIT_LINE ? datasets.find(({ id }) => id === openLine(state, first)) : undefined;
   const write = dataset && createChangeWriter(state, datasets, dataset, unixSeconds(systemClock));
   let written = 0;
 
@@ -92,7 +105,7 @@ function createChunkWriter(
     drop.run((row?.line as number | undefined) ?? COMMIT_LINE);
     if (row === undefined || write === undefined) return row !== undefined;
 
-    const changes = open<readonly SubjectChange[]>(row);
+    const changes = openLine<readonly SubjectChange[]>(state, row);
     for (const change of changes) write(change);
     written += changes.length;
     onProgress?.(written);

@@ -78,10 +78,7 @@ export type ImportMapping = {
    * import. Without it, a warning names the columns that are ignored.
    */
   readonly ignore?: readonly string[] | undefined;
-  /**
-   * With `everyone`, the records of people without a row or a value end. With `changes`, they stay. Without it, they
-   * stay too, but a warning and a metric count those people.
-   */
+  /** With `everyone`, the default, the jobs of people without a row end. With `changes`, they stay. */
   readonly lists?: "everyone" | "changes" | undefined;
   /** Which rows count. */
   readonly where?: RowFilters | undefined;
@@ -91,7 +88,7 @@ export type ImportMapping = {
   readonly year?: FromColumn | undefined;
   /** Column with the number by which the provider knows the subject. */
   readonly subject: FromColumn;
-  /** In a source's file, the column with what each person signs in as, unless that's `SOURCE/NUMBER`. */
+  /** In a named source's file, the column with what each person signs in as, unless that's `SOURCE/NUMBER`. */
   readonly login?: FromColumn | undefined;
   /** Columns with the ID details that the provider checked. */
   readonly papers?:

@@ -17,7 +17,7 @@ import { createTimestampCheck } from "./timestamp-check.ts";
 export type RowTaker = {
   take(row: MappedRow): void;
   /** Returns true if it deals with the row, so that the file isn't refused for it. */
-  takeInvalid?(row: InvalidRow): boolean;
+  takeInvalid(row: InvalidRow): boolean;
 };
 
 /** What reading a file found, besides its rows. */
@@ -42,9 +42,8 @@ const ROWS_PER_GC = 50_000;
 export async function readFile(input: Import, taker: RowTaker, today: number = getToday()): Promise<Reading> {
   const { dataset, mapping, pacer, onProgress } = input;
   const source = withFormatHints(input.source, mapping);
-  // A source needs each row's last day, which is only read for a mapping with `columns`.
-  const roles = input.sourceName === undefined ? mapping : { ...mapping, columns: mapping.columns ?? {} };
-  const mapRow = createRowMapper(roles, dataset.definition, today);
+  // A job needs each row's last day, which is only read for a mapping with `columns`.
+  const mapRow = createRowMapper({ ...mapping, columns: mapping.columns ?? {} }, dataset.definition, today);
   const doubts = createColumnDoubts(mapping, dataset.definition, today);
   const columns = createColumnCheck(listMappedColumns(mapping), source.format);
   const selection = createSelection(mapping, source.format);
@@ -96,7 +95,7 @@ export async function readFile(input: Import, taker: RowTaker, today: number = g
       noted.see(row, mapped);
       doubts.see(row, mapped);
       if (total === 0) taker.take(mapped);
-    } else if (taker.takeInvalid?.(mapped) !== true) {
+    } else if (!taker.takeInvalid(mapped)) {
       total += mapped.problems.length;
       problems.push(...mapped.problems.slice(0, MAX_PROBLEMS - problems.length));
     }

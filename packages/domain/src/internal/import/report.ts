@@ -5,7 +5,8 @@ import type { IdentityField } from "@quorate/proofs/internal";
 import type { LeftOut } from "@quorate/tables/internal";
 import type { Dataset } from "../context.ts";
 import type { Pacer } from "../pacer.ts";
-import { type DoubtKind, toReference } from "../sources/career.ts";
+import type { DoubtKind } from "../sources/career.ts";
+import { toReference } from "../sources/names.ts";
 import type { State } from "../storage/state.ts";
 import type { RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -21,10 +22,8 @@ export type ImportReport = {
   readonly corrected: number;
   /** Records that already existed unchanged. */
   readonly unchanged: number;
-  /** People whose records ended, because the source lists everyone but has no value for them. Omitted if there are none. */
+  /** Jobs that ended, because the file lists everyone but has no row for them. Omitted if there are none. */
   readonly ended?: number;
-  /** Such people whose records stay, because the mapping has no `lists`. Omitted if there are none. */
-  readonly missing?: number;
   /** People whose identity document was replaced, with the changed parts. Omitted if there are none. */
   readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly IdentityField[] }[];
   /**
@@ -32,14 +31,9 @@ export type ImportReport = {
    * code. Omitted if there are none.
    */
   readonly toEnrol?: readonly string[];
-  /**
-   * People confirmed as new although they resemble a known person, by identity or by a reference such as `E1` and
-   * `E-1`. Omitted if there are none.
-   */
-  readonly similar?: readonly { readonly reference: string; readonly known: string }[];
-  /** A source's rows that weren't stored, because they're doubtful. Their people get no answers. Omitted if there are none. */
+  /** Rows that weren't stored, because they're doubtful. Their people get no answers. Omitted if there are none. */
   readonly heldBack?: readonly HeldBackRow[];
-  /** True if the dataset, or the source, is left without a record for today or later. Otherwise it's omitted. */
+  /** True if the source is left without a record for today or later. Otherwise it's omitted. */
   readonly isNobodyCurrent?: true;
   /** Skipped lines, such as titles and totals, with the reason. */
   readonly leftOut?: readonly LeftOut[];
@@ -73,25 +67,17 @@ export class ImportError extends FatalError {
   }
 }
 
-/**
- * What happens when a record overlaps a stored one, or an identity document has changed. `add` rejects the import.
- * `correct` ends the earlier record and accepts the new document.
- */
-export type ImportMode = "add" | "correct";
-
 /** Receives the number of rows read, and then the number of people stored. */
 export type ImportProgress = (step: "read" | "taken", rows: number) => void;
 
 /** Options for an import. */
 export type ImportSettings = {
-  /** The source that the file is from, such as an employer. The file then replaces only that source's jobs. */
+  /** The source that the file is from, such as an employer, unless it's the default one. The file replaces its jobs. */
   readonly sourceName?: string | undefined;
-  /** The day that a source's file describes, such as `2027-01-31`. Required with `sourceName`. */
+  /** The day that the file describes, such as `2027-01-31`. Required with `sourceName`, and otherwise today by default. */
   readonly asOf?: string | undefined;
-  /** Ends the records without a source of the people whom a source's file lists under the same reference. */
+  /** Ends the default source's jobs of the people whom a named source's file lists under the same number. */
   readonly takeOver?: boolean | undefined;
-  /** `add` by default. A source's file always corrects. */
-  readonly mode?: ImportMode | undefined;
   /** Runs a dry run, which reports the outcome but changes nothing. */
   readonly isTrial?: boolean | undefined;
   /** Sums a person's overlapping rows for the same attribute, also across their references, as for two jobs. */
@@ -102,7 +88,7 @@ export type ImportSettings = {
   readonly isNew?: boolean | readonly string[] | undefined;
   /** References to skip, so that a problem with one person doesn't block the rest. */
   readonly leaveOut?: readonly string[] | undefined;
-  /** The number of missing people whose records may end, even if that's unusually many. */
+  /** The number of people whose records may end or be replaced, even if that's unusually many. */
   readonly allowEnding?: number | undefined;
   readonly onProgress?: ImportProgress | undefined;
 };

@@ -10,14 +10,14 @@ function endAt(validUntil: string | { column: string }, lists: ImportMapping["li
   return { mapping: { lists, records: [{ ...openEndedIncome, validUntil }] } };
 }
 
-function readFixedEnd({ state }: PayrollFiles, source = ""): string | undefined {
+function readFixedEnd({ state }: PayrollFiles, source = ":0"): string | undefined {
   const end = state.db.prepare("SELECT valid_until FROM fixed_end WHERE source = ?").get(source)?.valid_until;
   return typeof end === "number" ? day(end) : undefined;
 }
 
-it("a source's options are refused without a source", async (t) => {
+it("a named source's options are refused without a source", async (t) => {
   const files = PayrollFiles.open(t);
-  for (const options of [{ asOf: day(startS) }, { takeOver: true }, { mapping: { login: { column: "employee" } } }])
+  for (const options of [{ takeOver: true }, { mapping: { login: { column: "employee" } } }])
     await assertCode(files.take(undefined, listStaff(1), options), "IMPORT_INVALID");
 });
 
@@ -48,11 +48,12 @@ it("an import that leaves nobody with a current record says so, unless their end
   assert.equal(allowed.isNobodyCurrent, undefined);
 });
 
-it("with history, only a file of everyone has to have a current record", async (t) => {
+it("with history, only a recent file of everyone has to have a current record", async (t) => {
   const files = PayrollFiles.open(t, payrollHistory);
   assert.equal((await files.take(undefined, listStaff(1), endAt("2026-06-30"))).isNobodyCurrent, undefined);
   assert.equal(readFixedEnd(files), undefined);
-  assert.equal((await files.take(undefined, listStaff(1), endAt("2026-06-30", "everyone"))).isNobodyCurrent, true);
+  files.wait(1);
+  assert.equal((await files.take(undefined, listStaff(1), endAt(day(startS), "everyone"))).isNobodyCurrent, true);
 });
 
 it("a fixed last day stays on file until a complete file has none, or a current one moves it", async (t) => {

@@ -1,15 +1,12 @@
-import { FatalError } from "@quorate/core";
 import { readDatasets } from "../context.ts";
 import { createPacer } from "../pacer.ts";
-import { planSourceImport } from "../sources/plan.ts";
+import type { SourceFile } from "../sources/jobs.ts";
+import { type PlannedImport, planImport } from "../sources/plan.ts";
 import { setFixedEnds } from "../storage/freshness.ts";
 import { parseMoment } from "./cells.ts";
-import { openDraft } from "./draft.ts";
 import { commitImport, finishImport } from "./journal.ts";
 import { listMappedTopics } from "./mapper.ts";
-import type { PlannedImport } from "./planned.ts";
 import type { Import, ImportReport } from "./report.ts";
-import { planUnsourced } from "./unsourced.ts";
 
 /**
  * Imports records atomically, in short slices of time. Aborting imports nothing, until the first record is written.
@@ -18,44 +15,25 @@ import { planUnsourced } from "./unsourced.ts";
  *   `SOURCE_UNREADABLE`.
  */
 export async function runImport(input: Import): Promise<ImportReport> {
-  const { state, dataset, now, sourceName, onProgress } = input;
-  if (sourceName === undefined) requireNoSourceSettings(input);
+  const { state, dataset, onProgress } = input;
+  const planned = await planImport(input);
+  const report = toReport(input, planned);
+  if (input.isTrial === true) return report;
 
-  const draft = sourceName === undefined ? await openDraft(state, dataset, now) : undefined;
-  let report: ImportReport;
-  try {
-    const planned = draft === undefined ? await planSourceImport(input) : await planUnsourced(input, draft);
-    report = toReport(input, planned);
-    if (input.isTrial === true) return report;
-
-    const onCommit = (): void => {
-      planned.onCommit();
-      saveFixedEnds(input, planned.hasCurrent);
-    };
-    await commitImport(state, { dataset, changes: planned.changes, onCommit }, input.pacer);
-  } finally {
-    draft?.close();
-  }
-
+  const onCommit = (): void => {
+    planned.onCommit();
+    for (const file of planned.files) saveFixedEnds(input, planned, file);
+  };
+  await commitImport(state, { dataset, changes: planned.changes, onCommit }, input.pacer);
   await finishImport(state, readDatasets(state.db), createPacer(), (people) => onProgress?.("taken", people));
   return report;
-}
-
-function requireNoSourceSettings({ asOf, takeOver, mapping }: Import): void {
-  if (asOf === undefined && takeOver !== true && mapping.login === undefined) return;
-
-  throw new FatalError(
-    "IMPORT_INVALID",
-    "--as-of, --take-over and a login column are only for a source's file. Name its source with --source.",
-    { docsPath: "operate/sources.md" },
-  );
 }
 
 function toReport(input: Import, planned: PlannedImport): ImportReport {
   const { rows, leftOut, notes: read } = planned.reading;
   const { notes: found = [], ...report } = planned.report;
   const notes = [...read.content, ...found, ...read.unconfirmed];
-  const isNobodyCurrent = isOver(input, planned.hasCurrent) && !input.allowEnding;
+  const isNobodyCurrent = isOver(planned) && !input.allowEnding;
 
   return {
     rows,
@@ -67,18 +45,18 @@ function toReport(input: Import, planned: PlannedImport): ImportReport {
 }
 
 /** A dataset with history may get the files of past years first. */
-function isOver({ dataset, mapping }: Import, hasCurrent: boolean): boolean {
-  return !hasCurrent && (!dataset.definition.history || mapping.lists === "everyone");
+function isOver({ hasCurrent, files }: PlannedImport): boolean {
+  return !hasCurrent && files.some(({ definition, listsEveryone }) => !definition.history || listsEveryone);
 }
 
 /** A file about the past says nothing about when today's records end, and nor do a few rows with dates of their own. */
-function saveFixedEnds(input: Import, hasCurrent: boolean): void {
-  const { state, dataset, mapping, now, sourceName = "" } = input;
-  const mayBePartial = sourceName === "" && mapping.lists !== "everyone";
-  const ends = listFixedEnds(input).filter(([, end]) =>
-    end === undefined ? !mayBePartial : end >= now || isOver(input, hasCurrent),
-  );
-  setFixedEnds(state, dataset.id, sourceName, ends);
+function saveFixedEnds(input: Import, planned: PlannedImport, file: SourceFile): void {
+  const { state, dataset, now, sourceName } = input;
+  const mayBePartial = sourceName === undefined && !file.listsEveryone;
+  const ends = listFixedEnds(input)
+    .filter(([topic]) => topic === (file.topic ?? topic))
+    .filter(([, end]) => (end === undefined ? !mayBePartial : end >= now || isOver(planned)));
+  setFixedEnds(state, dataset.id, file.source, ends);
 }
 
 function listFixedEnds({ mapping, dataset }: Import): readonly (readonly [topic: bigint, end: number | undefined])[] {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { attributeOf, NO_END, VALUE_LIMIT } from "@quorate/proofs/internal";
+import { attributeOf, NO_END, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs/internal";
 import { createJob, createPay, createScore } from "../../testing/careers.ts";
 import { income, payroll } from "../../testing/world.ts";
 import { deriveRecords, type Job, listConflicts, listJobsAt } from "./career.ts";
@@ -9,6 +9,19 @@ const scored = ["debt", "score"];
 const derive = (...jobs: Job[]) => deriveRecords(payroll, { jobs, doubts: [] }).map(({ body }) => body);
 const describeConflicts = (...jobs: Job[]) =>
   listConflicts(payroll, { jobs, doubts: [] }, 5).map((hold) => `${hold.reason} ${hold.attribute} ${hold.references}`);
+
+it("signed amounts add up, unless their sum is out of range", () => {
+  const signed = { ...income, signed: true };
+  const sum = (...amounts: bigint[]) => {
+    const values = amounts.map((amount) => ({ ...createPay(SIGN_SHIFT + amount), topic: attributeOf(signed) }));
+    const career = { jobs: [createJob("a/1", { values })], doubts: [] };
+    return deriveRecords({ ...payroll, attributes: [signed] }, career).flatMap(({ body }) => body.values);
+  };
+  assert.deepEqual(
+    [sum(10n, -3n, -2n), sum(1n - SIGN_SHIFT, -1n), sum(-SIGN_SHIFT, -1n)],
+    [[SIGN_SHIFT + 5n], [0n], []],
+  );
+});
 
 for (const [units, sums] of [
   [["EUR", "EUR"], [14n]],

@@ -1,23 +1,38 @@
 // What the sources say about one person, and the records that follow from it. Times are in Unix seconds.
-import type { DatasetDefinition, IdentityDocument, RecordData } from "@quorate/proofs/internal";
+import {
+  type DatasetDefinition,
+  type IdentityDocument,
+  type RecordData,
+  SIGN_SHIFT,
+  VALUE_LIMIT,
+} from "@quorate/proofs/internal";
 import { isCurrency } from "@quorate/tables/internal";
 import { type RecordBody, toRecordData, type WantedRecord } from "../storage/records.ts";
-import { listPeriods, sumAmounts } from "../sums.ts";
+import { isDefault, toReference } from "./names.ts";
+
+/** A job's value for a period. */
+export type JobValue = RecordBody & {
+  /**
+   * It was migrated from a sum over this many jobs, whose shares weren't stored. One of them has the total and the
+   * others zero, so it only counts while all of them do.
+   */
+  readonly sumParts?: number;
+};
 
 /** A person's rows in one source, under one employee number. */
 export type Job = {
   readonly source: string;
   readonly number: string;
-  /** As this source has them. */
-  readonly papers: IdentityDocument;
+  /** As this source has them. Only the default source may have none. */
+  readonly papers: IdentityDocument | undefined;
   /** From the mapping's `login` column. */
   readonly login?: string | undefined;
-  /** The reference of the records that it took over. */
+  /** The default source's number that it took over. */
   readonly formerReference?: string | undefined;
   /** The names of the attributes that its source has, including scorecards' fields. */
   readonly attributes: readonly string[];
   /** Overlapping ones are added up. A job can outlast them, as when next month's file is late. */
-  readonly values: readonly RecordBody[];
+  readonly values: readonly JobValue[];
   readonly startsAt: number;
   /** Only a departure sets it. */
   readonly endsAt: number;
@@ -31,7 +46,7 @@ export type Job = {
 };
 
 /** Why a row was held back. */
-export type DoubtKind = "invalid" | "repeated" | "rehire" | "identity" | "name" | "login";
+export type DoubtKind = "invalid" | "repeated" | "rehire" | "similar" | "identity" | "name" | "login";
 
 /** A row that was held back, and may be this person's. */
 export type Doubt = Pick<Job, "source" | "number" | "login"> & {
@@ -54,13 +69,8 @@ export type Hold = {
   readonly attribute?: string;
 };
 
-/** A job's reference, by which the operator names it. A source's name has no slash. */
-export function toReference({ source, number }: Pick<Job, "source" | "number">): string {
-  return `${source}/${number}`;
-}
-
 /** The names of a record's attribute, or of its scorecard's fields. */
-export function listAttributeNames(definition: DatasetDefinition, body: RecordBody): readonly string[] {
+function listAttributeNames(definition: DatasetDefinition, body: RecordBody): readonly string[] {
   const record = toRecordData(definition, body);
   return record.kind === "attribute" ? [record.attribute.name] : record.scorecard.fields.map(({ name }) => name);
 }
@@ -80,9 +90,39 @@ export function listTurningPoints({ jobs }: Career): readonly number[] {
   return [...new Set(times)].sort((a, b) => a - b);
 }
 
+/** Whether two jobs or sources have an attribute in common. */
+export function sharesAttribute(one: Pick<Job, "attributes">, other: Pick<Job, "attributes">): boolean {
+  return one.attributes.some((name) => other.attributes.includes(name));
+}
+
+/** Groups the jobs that add up: those of all named sources, and those of each part of the default source. */
+export function groupJobs(jobs: readonly Job[]): readonly (readonly Job[])[] {
+  return [...Map.groupBy(jobs, ({ source }) => (isDefault(source) ? source : "")).values()];
+}
+
+/** A job in the default source may be the same as one in a named source, so the two never add up. */
+export function listUnsourced(jobs: readonly Job[]): readonly Hold[] {
+  const named = new Set(jobs.flatMap((job) => (isDefault(job.source) ? [] : job.attributes)));
+  return jobs
+    .filter((job) => isDefault(job.source))
+    .flatMap((job) =>
+      job.attributes
+        .filter((attribute) => named.has(attribute))
+        .map((attribute) => ({ reason: "unsourced" as const, references: [toReference(job)], attribute })),
+    );
+}
+
 /** Why the jobs that a person has at a time can't be added up. It reads no value, unless their sum is out of range. */
 export function listConflicts(definition: DatasetDefinition, career: Career, time: number): readonly Hold[] {
   const current = listJobsAt(career, time);
+  const isBlank = (jobs: readonly Job[]): boolean =>
+    jobs.every((job) => isDefault(job.source) && listValuesAt(job, time).length === 0);
+
+  const groups = groupJobs(current).filter((jobs) => !isBlank(jobs));
+  return [...listUnsourced(current), ...groups.flatMap((jobs) => listGroupConflicts(definition, jobs, time))];
+}
+
+function listGroupConflicts(definition: DatasetDefinition, current: readonly Job[], time: number): readonly Hold[] {
   const attributes = new Set(current.flatMap((job) => job.attributes));
 
   return [...attributes].flatMap((attribute): readonly Hold[] => {
@@ -91,6 +131,12 @@ export function listConflicts(definition: DatasetDefinition, career: Career, tim
     const values = jobs.map((job) =>
       listValuesAt(job, time).filter((body) => listAttributeNames(definition, body).includes(attribute)),
     );
+
+    const summed = jobs.filter((_, n) => values[n]?.some(({ sumParts }) => sumParts !== undefined));
+    const sumParts = values.flat().find((body) => body.sumParts !== undefined)?.sumParts ?? 0;
+    if (summed.length < sumParts) return [{ reason: "noValue", references: summed.map(toReference), attribute }];
+    if (sumParts === jobs.length) return [];
+
     if (!canAddUp(definition, values)) return [{ reason: "notAddable", references, attribute }];
     if (jobs.length === 1) return [];
 
@@ -106,7 +152,9 @@ export function listConflicts(definition: DatasetDefinition, career: Career, tim
 export function deriveRecords(definition: DatasetDefinition, career: Career): readonly WantedRecord[] {
   const periods: { parts: readonly RecordBody[]; validFrom: number; validUntil: number; confirmedAt: number }[] = [];
 
-  for (const { validFrom, validUntil } of listPeriods(listTurningPoints(career))) {
+  const times = listTurningPoints(career);
+  for (const [n, next] of times.slice(1).entries()) {
+    const [validFrom, validUntil] = [times[n] as number, next - 1];
     const blocked = new Set(listConflicts(definition, career, validFrom).map(({ attribute }) => attribute));
     const entries = career.jobs.flatMap((job) => listValuesAt(job, validFrom).map((body) => ({ job, body })));
 
@@ -131,7 +179,7 @@ export function deriveRecords(definition: DatasetDefinition, career: Career): re
 }
 
 /** A job's values that apply at a time. */
-export function listValuesAt({ values }: Job, time: number): readonly RecordBody[] {
+export function listValuesAt({ values }: Job, time: number): readonly JobValue[] {
   return values.filter(({ validFrom, validUntil }) => validFrom <= time && time <= validUntil);
 }
 
@@ -150,6 +198,19 @@ function canAddUp(definition: DatasetDefinition, valuesByJob: readonly (readonly
   const { attribute } = toRecordData(definition, first) as Extract<RecordData, { kind: "attribute" }>;
   const isMoney = attribute.unit.split(/[^\p{L}\p{Sc}]/u).some(isMoneyUnit);
   return (isMoney || !isShared) && sumAmounts(definition, amounts) !== undefined;
+}
+
+/** The encoded sum of one attribute's amounts. Undefined if it's out of range. */
+function sumAmounts(definition: DatasetDefinition, parts: readonly RecordBody[]): bigint | undefined {
+  const zero = getZero(definition, parts[0] as RecordBody);
+  const sum = parts.reduce((total, { values }) => total + (values[0] as bigint) - zero, zero);
+  return sum >= 0n && sum < VALUE_LIMIT ? sum : undefined;
+}
+
+/** How an amount's attribute encodes zero. */
+export function getZero(definition: DatasetDefinition, body: RecordBody): bigint {
+  const record = toRecordData(definition, body);
+  return record.kind === "attribute" && record.attribute.signed ? SIGN_SHIFT : 0n;
 }
 
 function isMoneyUnit(word: string): boolean {

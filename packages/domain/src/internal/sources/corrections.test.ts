@@ -221,5 +221,5 @@ it("--add-up warns that it replaced a value from an earlier file", async (t) => 
   const service = PayrollFiles.open(t);
   const options = { addUp: true, mapping: { lists: "changes" } } as const;
   assert.equal((await service.take(undefined, [["U1", 1, 110]], options)).notes, undefined);
-  assert.match(`${(await service.take(undefined, [["U1", 1, 9]], options)).notes}`, /another employer/);
+  assert.match(`${(await service.take(undefined, [["U1", 1, 90]], options)).notes}`, /another employer/);
 });

@@ -9,12 +9,12 @@ import type { SourceSummary } from "../storage/sources.ts";
 import { describeFile } from "./file.ts";
 
 const toTime = (text: string): number => Date.parse(text) / 1_000;
-const previous = { asOf: toTime("2020-01-31"), attributes: ["income"] } as unknown as SourceSummary;
+const previous = { name: "a", asOf: toTime("2020-01-31"), attributes: ["income"] } as unknown as SourceSummary;
 
 function describe(settings: Partial<Import> = {}, changes: Partial<ImportMapping> = {}) {
   const mapping = { papers: {}, records: [openEndedIncome], ...changes };
   const input = { dataset: createDataset(), sourceName: "a", asOf: "2020-01-31", mapping, ...settings };
-  return describeFile(input as Import, previous);
+  return describeFile(input as Import, [previous])[0] ?? assert.fail();
 }
 
 it("a file needs a valid name, ID details, and a day between its source's last one and tomorrow", (t) => {

@@ -1,15 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import {
-  createDataset,
-  createJob,
-  createPay,
-  createRecord,
-  createScore,
-  payrollHistory,
-} from "../../testing/careers.ts";
+import { createDataset, createJob, createPay, createScore, payrollHistory } from "../../testing/careers.ts";
 import { askIncome, askScore } from "../../testing/payroll-service.ts";
-import type { StoredRecord } from "../storage/records.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { Career, Job } from "./career.ts";
 import { findHold, type HoldStores, listWithheld, readHolds } from "./holds.ts";
@@ -21,11 +13,10 @@ const toCareer = (...jobs: Job[]): Career => ({ jobs, doubts: [] });
 const doubted: Career = { jobs: [], doubts: [{ source: "a", number: "9", kind: "invalid", isTheirs: true }] };
 
 /** The subjects 1 and 2 are one person. */
-function createStores(careers: Record<number, Career>, records: readonly StoredRecord[] = []): HoldStores {
+function createStores(careers: Record<number, Career>): HoldStores {
   const withIdentity = (subject: StoredSubject) => (subject.id <= 2 ? [1, 2].map(toSubject) : [subject]);
   return {
     subjects: { withIdentity, byId: toSubject },
-    records: { of: (id: number) => records.filter(({ subjectId }) => subjectId === id) },
     careers: { of: (id: number) => careers[id], listMaybeHeld: () => Object.keys(careers).map(Number) },
   } as unknown as HoldStores;
 }
@@ -46,19 +37,24 @@ it("a career that's about to be stored replaces only its own subject's", () => {
   assert.equal(readHolds(stores, dataset, toSubject(2), times, toCareer()).length, 0);
 });
 
-it("a current record without a source holds back a job with the same attribute", () => {
-  const beside = (record: StoredRecord) => describeHolds(createStores({ 1: toCareer(createJob("a/1")) }, [record]));
-  assert.deepEqual(beside(createRecord(2, createPay(1))), ["unsourced E2"]);
-  assert.deepEqual(beside(createRecord(2, { ...createPay(1), sumOf: [1, 2] })), ["unsourced E1", "unsourced E2"]);
+it("a current job in the default source holds back a named one with the same attribute, under any reference", () => {
+  const named = createJob("a/1");
+  const beside = (changes: Partial<Job>) =>
+    describeHolds(createStores({ 1: toCareer(named), 2: toCareer(createJob(":0/E2", changes)) }));
 
-  assert.deepEqual(beside(createRecord(2, createPay(1, 0, 49))), []);
-  assert.deepEqual(beside(createRecord(1, createPay(1), { isDerived: true })), []);
-  assert.deepEqual(beside(createRecord(2, createScore())), []);
+  assert.deepEqual([beside({}), beside({ values: [] })], [["unsourced E2"], ["unsourced E2"]]);
+  assert.deepEqual(describeHolds(createStores({ 1: toCareer(named, createJob(":0/E1")) })), ["unsourced E1"]);
+  assert.deepEqual(beside({ endsAt: 49, values: [] }), []);
+  assert.deepEqual(beside({ attributes: ["debt", "score"], values: [createScore()] }), []);
 });
 
-it("a sum that has lost a part holds its person back even after their job has ended", () => {
-  const record = createRecord(1, { ...createPay(1), sumOf: [2], isStaleSum: true });
-  assert.deepEqual(describeHolds(createStores({ 1: toCareer() }, [record])), ["unsourced E2"]);
+it("a migrated sum holds its person back once one of its parts has ended or has a value of its own", () => {
+  const part = createJob(":0/A", { values: [{ ...createPay(110), sumParts: 2 }] });
+  const beside = (changes: Partial<Job>) =>
+    describeHolds(createStores({ 1: toCareer(part, createJob(":0/B", changes)) }));
+
+  assert.deepEqual(beside({ values: [{ ...createPay(0), sumParts: 2 }] }), []);
+  assert.deepEqual([beside({}), beside({ endsAt: 49, values: [] })], [["noValue A"], ["noValue A"]]);
 });
 
 it("one of several jobs that no file has listed lately holds its person back", () => {

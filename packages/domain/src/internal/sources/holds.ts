@@ -1,26 +1,24 @@
-// Why a person with jobs from sources gets no answers. Times are in Unix seconds.
+// Why a person gets no answers. Times are in Unix seconds.
 import type { DatasetDefinition, Statement } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import { type Careers, createCareers } from "../storage/careers.ts";
-import { createRecords, isUnsourced, isValidAt, type RecordBody, type Records } from "../storage/records.ts";
+import { createRecords, type Records } from "../storage/records.ts";
 import type { State } from "../storage/state.ts";
 import { createSubjects, type StoredSubject, type Subjects } from "../storage/subjects.ts";
 import {
   type Career,
+  groupJobs,
   type Hold,
   type HoldReason,
-  listAttributeNames,
   listConflicts,
   listJobsAt,
+  listUnsourced,
   listValuesAt,
-  toReference,
 } from "./career.ts";
+import { toReference } from "./names.ts";
 
 /** What holds are read from. */
 export type HoldStores = { readonly subjects: Subjects; readonly records: Records; readonly careers: Careers };
-
-/** A record without a source, and whose it is. */
-type UnsourcedRecord = { readonly reference: string; readonly body: RecordBody };
 
 /** A person who gets no answers. */
 export type Withheld = {
@@ -43,25 +41,20 @@ export function openHoldStores(state: State): HoldStores {
   return { subjects: createSubjects(state), records: createRecords(state), careers: createCareers(state) };
 }
 
-/** Lists a career's holds, given the person's records without a source that apply at the same time. */
+/** Lists a career's holds. */
 function listHolds(
   definition: DatasetDefinition,
   career: Career,
-  unsourced: readonly UnsourcedRecord[],
   { asOf, now, maxAgeS = Number.POSITIVE_INFINITY }: Times,
 ): readonly Hold[] {
   const doubts = career.doubts.map((doubt) => ({ reason: doubt.kind, references: [toReference(doubt)] }));
   const jobs = listJobsAt(career, asOf);
 
-  const attributes = new Set(jobs.flatMap((job) => job.attributes));
-  const leftBehind = unsourced
-    .filter(({ body }) => body.isStaleSum || listAttributeNames(definition, body).some((name) => attributes.has(name)))
-    .map(({ reference }) => ({ reason: "unsourced" as const, references: [reference] }));
-
   // A single job's record expires like any other.
   const time = definition.history ? asOf : now;
-  const expired = jobs
-    .filter((job) => jobs.length > 1 && time > job.listedAt + maxAgeS)
+  const expired = groupJobs(jobs)
+    .flatMap((group) => (group.length > 1 ? group : []))
+    .filter((job) => time > job.listedAt + maxAgeS)
     .map((job) => ({ reason: "expired" as const, references: [toReference(job)] }));
 
   const hasValue = (reference: string): boolean =>
@@ -71,7 +64,7 @@ function listHolds(
     const isPartial = hold.reason === "notAddable" || (hold.reason === "noValue" && hold.references.every(hasValue));
     return isPartial ? { ...hold, attribute: attribute as string } : hold;
   });
-  return [...doubts, ...leftBehind, ...expired, ...conflicts];
+  return [...doubts, ...expired, ...conflicts];
 }
 
 /**
@@ -88,21 +81,11 @@ export function readHolds(
 ): readonly Hold[] {
   const group = stores.subjects.withIdentity(subject);
   const careers = group.flatMap(({ id }) => (id === subject.id && own) || (stores.careers.of(id, dataset.id) ?? []));
-  if (careers.length === 0) return [];
 
-  const unsourced = group.flatMap(({ id, reference }) =>
-    stores.records
-      .of(id, dataset.id)
-      .filter((record) => isUnsourced(record) && isValidAt(record, times.asOf))
-      .flatMap(({ body }) => listOwners(stores.subjects, reference, body)),
-  );
-  return careers.flatMap((career) => listHolds(dataset.definition, career, unsourced, times));
-}
-
-/** A sum stands for each of the references that it includes. */
-function listOwners(subjects: Subjects, reference: string, body: RecordBody): readonly UnsourcedRecord[] {
-  const references = body.sumOf?.map((id) => subjects.byId(id).reference) ?? [reference];
-  return references.map((each) => ({ reference: each, body }));
+  const jobs = careers.flatMap((career) => listJobsAt(career, times.asOf));
+  const unsourced = listUnsourced(jobs).map(({ reason, references }) => ({ reason, references }));
+  const holds = careers.flatMap((career) => listHolds(dataset.definition, career, times));
+  return [...unsourced, ...holds.filter(({ reason }) => reason !== "unsourced")];
 }
 
 /** Finds the reason why a statement about a person gets no answer, if their jobs give one. */
@@ -140,10 +123,13 @@ const ADVICE: Readonly<Record<HoldReason, string>> = {
   invalid: "Their row has a cell that can't be read. Correct the file, and import it again",
   repeated:
     "Several rows have this number. Leave one out and import the file again, or add --add-up if they're one " +
-    "person's contracts",
+    "person's contracts. If they're for different years, add --pay-year COLUMN or --where instead",
   rehire:
     "This number is new, but the source has had their ID details under another. If it's a rehire or a second " +
     "contract, import the file again with --new and the number",
+  similar:
+    "This number is new, but one on file differs only in zeros, hyphens or case. If they're one person, correct the " +
+    "file, or the old number with quorate data-provider rename. If not, import the file again with --new and the number",
   identity:
     "This number now has another person's ID details. Correct the file and import it again. Add --new-papers and " +
     "the number if it's the same person, or --new and the number if it was given to someone else",
@@ -157,12 +143,12 @@ const ADVICE: Readonly<Record<HoldReason, string>> = {
     "The files don't show yet whether these jobs overlap, or one replaced the other. The next files will. If you " +
     "know, run quorate data-provider settle with all references and --current, or with the old one and --ended",
   expired: `No file has listed this job lately, and they have another. Import the source's current file. ${BY_HAND}`,
-  noValue: `This job has no current value, and they have another. Import a file that has one. ${BY_HAND}`,
+  noValue: `This job has no current value, and they have another. Import a file that has one, or name the column that marks leavers with --last-day. ${BY_HAND}`,
   notAddable:
     "These jobs have values that can't be added up, such as scores or different currencies, so questions about " +
     "those are refused",
   unsourced:
-    "They have a job in a source, and this record without one. To move it, import its employer's file with " +
+    "They have a job in a named source, and this one in the default source. To move it, import its employer's file with " +
     "--source and --take-over. To end it, run quorate data-provider settle with its reference and --ended",
 };
 

@@ -1,12 +1,15 @@
 // How a file, or the operator, changes a job. Times are in Unix seconds.
-import { AS_OF_TOLERANCE_S, type DatasetDefinition, type IdentityDocument, NO_END } from "@quorate/proofs/internal";
-import type { MappedRow } from "../import/mapper.ts";
+import { AS_OF_TOLERANCE_S, type DatasetDefinition, NO_END } from "@quorate/proofs/internal";
+import type { InvalidRow, MappedRow } from "../import/mapper.ts";
 import { overlaps, type RecordBody } from "../storage/records.ts";
 import type { Job } from "./career.ts";
+import { isDefault } from "./names.ts";
 
 /** What a source's file says about all of its rows. */
 export type SourceFile = {
   readonly source: string;
+  /** For a part of the default source, its attribute or scorecard. */
+  readonly topic?: bigint;
   readonly definition: DatasetDefinition;
   /** The first second of the day that it describes. */
   readonly asOf: number;
@@ -17,6 +20,8 @@ export type SourceFile = {
   /** The latest first day that the mapping fixes, or 0. */
   readonly fixedStart: number;
   readonly listsEveryone: boolean;
+  /** It only adds history, and says nothing about today. */
+  readonly isPast?: boolean;
   readonly attributes: readonly string[];
   readonly now: number;
 };
@@ -27,19 +32,35 @@ const SHORTEST_MONTH_S = 28 * DAY_S;
 /** After a longer gap between two files, the person may have left and come back. */
 const MAX_GAP_S = 45 * DAY_S;
 
+/** Whether all of a default source's file is history, such as an earlier year's. Such a file ends nobody. */
+export function isAboutPast(file: SourceFile, rows: readonly (MappedRow | InvalidRow)[]): boolean {
+  const { source, definition, asOf, previousAsOf = 0 } = file;
+  if (!definition.history || !isDefault(source)) return false;
+
+  const before = Math.max(previousAsOf, asOf - MAX_GAP_S);
+  const valid = rows.filter((row) => "records" in row);
+  return (
+    valid.some(({ leftAt, records }) => leftAt === undefined && records.length > 0) &&
+    valid.every(({ records }) => records.every(({ validUntil }) => validUntil < before))
+  );
+}
+
 /** The job after a file has listed it in these rows. */
 export function listJob(file: SourceFile, earlier: Job | undefined, rows: readonly MappedRow[]): Job {
   const { source, definition, asOf, attributes, now } = file;
-  const [{ reference: number, papers, login }] = rows as [MappedRow];
+  const [{ reference: number, login, papers = earlier?.papers }] = rows as [MappedRow];
   const listed = rows.flatMap(({ records }) => records);
-  const isAboutPast =
-    listed.length > 0 &&
-    rows.every(({ leftAt }) => leftAt === undefined) &&
-    listed.every(({ validUntil }) => validUntil < (earlier?.listedAt ?? 0));
-  if (earlier !== undefined && definition.history && !file.listsEveryone && isAboutPast)
-    return addPast(earlier, listed);
 
-  const endsAt = Math.max(...rows.map(({ leftAt }) => leftAt ?? NO_END));
+  if (earlier !== undefined && !file.listsEveryone && rows.every(({ leftAt }) => leftAt === undefined)) {
+    // A file of changes may fill in only one of its attributes.
+    if (listed.length === 0 && isDefault(source)) return { ...earlier, papers };
+
+    const isHistory = listed.length > 0 && listed.every(({ validUntil }) => validUntil < earlier.listedAt);
+    if (file.isPast || (definition.history && isHistory)) return addPast(earlier, listed);
+  }
+
+  const lastKnown = file.isPast ? Math.max(0, ...listed.map(({ validUntil }) => validUntil)) : NO_END;
+  const endsAt = Math.max(...rows.map(({ leftAt }) => leftAt ?? lastKnown));
 
   // A row with next month's raise doesn't end this month's pay.
   const firstListed = listed.length === 0 ? asOf : Math.min(...listed.map(({ validFrom }) => validFrom));
@@ -63,7 +84,7 @@ export function listJob(file: SourceFile, earlier: Job | undefined, rows: readon
   return {
     source,
     number,
-    papers: papers as IdentityDocument,
+    papers,
     login,
     formerReference: earlier?.formerReference,
     attributes,
@@ -89,6 +110,11 @@ export function endJob(definition: DatasetDefinition, job: Job, goneAt: number, 
 /** Whether a job can still count for a question about today. */
 export function isLasting({ endsAt }: Job, now: number): boolean {
   return endsAt > getLastPastSecond(now);
+}
+
+/** Whether a job has a value for a time, or a later one. */
+export function hasValueFrom({ values }: Job, time: number): boolean {
+  return values.some(({ validUntil }) => validUntil >= time);
 }
 
 /** The latest time that no longer passes for today. */

@@ -5,8 +5,9 @@ import { createJob, createPay, createScore } from "../../testing/careers.ts";
 import { getPapers } from "../../testing/payroll-service.ts";
 import type { MappedRow } from "../import/mapper.ts";
 import { getIdentityKey, type StoredSubject } from "../storage/subjects.ts";
-import { type Doubt, type Job, toReference } from "./career.ts";
-import { doubtRows, findFormerSubject, findJob, type Match, type Matching, type Mismatch, matchRows } from "./match.ts";
+import type { Doubt, Job } from "./career.ts";
+import { doubtRows, findFormer, findHolding, type Match, type Matching, type Mismatch, matchRows } from "./match.ts";
+import { toReference } from "./names.ts";
 import type { People, Person } from "./people.ts";
 
 const NOW = 1_000_000;
@@ -24,10 +25,10 @@ function createPerson(name: string, papers: IdentityDocument, jobs: Record<strin
   return { subject, isNew: false, jobs: held, doubts: [] };
 }
 
-/** Someone who was imported without a source. */
+/** Someone in the default source. */
 function createUnsourced(reference: string, changes: Partial<StoredSubject> = {}): Person {
   const subject = { id: 1, reference, person: 1n, papers: own, ...changes };
-  return { subject, isNew: false, jobs: [], doubts: [], unsourced: [{ body: createPay(100), confirmedAt: 0 }] };
+  return { subject, isNew: false, jobs: [createJob(`:0/${reference}`, { papers: subject.papers })], doubts: [] };
 }
 
 function toPeople(all: readonly Person[]): People {
@@ -38,10 +39,9 @@ function toPeople(all: readonly Person[]): People {
   const listNames = ({ jobs }: Person) => jobs.flatMap((job) => [toReference(job), job.login, job.formerReference]);
   const people: Partial<People> = {
     listHolders: (name) => all.filter((person) => listNames(person).includes(name)),
-    byOwnReference: (name) => all.find(({ subject }) => !subject.isSourced && subject.reference === name),
+    byNumber: (name) => all.filter(({ subject }) => !subject.isSourced && subject.reference === name),
     byIdentity: (papers) => all.filter((person) => listKeys(person).includes(getIdentityKey(papers))),
     listGroup: (person) => all.filter((one) => listKeys(one)[0] === listKeys(person)[0]),
-    listUnsourced: ({ unsourced = [] }) => unsourced,
   };
   return people as People;
 }
@@ -62,11 +62,7 @@ function toText(result: Match | Mismatch): string {
     return `${result.doubt}: ${result.owner ? `own ${name(result.owner)}` : ""}${result.others.map(name)}`;
 
   const { person, job, replaced } = result;
-  const parts = [
-    person ? name(person) : "new",
-    job && toReference(job),
-    replaced && `replaces ${name(replaced.person)}`,
-  ];
+  const parts = [person ? name(person) : "new", job && toReference(job), replaced && `replaces ${name(replaced)}`];
   return parts.filter(Boolean).join(" ");
 }
 
@@ -80,7 +76,7 @@ const bob = createPerson("bob", other, { "b/7": { login: "u7" } });
 
 it("a number belongs to the job that ends last", () => {
   const leaver = createPerson("leaver", other, { "a/1": ended });
-  assert.deepEqual(findJob(toPeople([leaver, ann]), "a", "1"), { person: ann, job: ann.jobs[2] });
+  assert.deepEqual(findHolding(toPeople([leaver, ann]), "a", "1"), { person: ann, job: ann.jobs[2] });
 });
 
 describe("several rows with one number", () => {
@@ -209,7 +205,7 @@ describe("a new number", () => {
 
 it("a record is taken over by a row with its number or login, and its ID details or else its amount", () => {
   const isFormer = (person: Person, row: Partial<MappedRow> = {}) =>
-    findFormerSubject(toPeople([person]), [toRow(row)]) === person;
+    findFormer(toPeople([person]), [toRow(row)])?.person === person;
   assert.equal(isFormer(createUnsourced("u1"), { login: "u1", papers: renewed }), true);
   assert.equal(isFormer(createUnsourced("u1")), false);
   assert.equal(isFormer(createUnsourced("1"), { papers: other }), false);

@@ -14,8 +14,9 @@ import {
   withFirstDays,
 } from "../../testing/payroll-service.ts";
 import { day, startS } from "../../testing/world.ts";
+import { applyRegistration } from "../operations.ts";
 import { createSubjects } from "../storage/subjects.ts";
-import { planSourceImport } from "./plan.ts";
+import { planImport } from "./plan.ts";
 
 const changes = { mapping: { lists: "changes" } } as const;
 const withLogin = { heading: "user", mapping: { columns: {}, login: { column: "user" } } };
@@ -162,7 +163,7 @@ describe("a source's file", () => {
     const { state, now } = files;
 
     const command = files.write("a", listStaff(3));
-    await planSourceImport({ ...command, state, dataset: createDataset(), now, pacer: { isDue: () => true, pause } });
+    await planImport({ ...command, state, dataset: createDataset(), now, pacer: { isDue: () => true, pause } });
     // Rows are read and then matched. People are loaded and then checked for a row.
     assert.equal(pause.mock.callCount(), 2 * 3 + 2 * 2);
   });
@@ -285,13 +286,13 @@ describe("a take-over", () => {
     await files.take("a", [["1", 1, 50]]);
     assert.equal(files.read("a/1"), "unsourced");
     const again = await files.take("a", [["1", 1, 50]]);
-    assert.deepEqual([again.subjects, /also have a record without a source/.test(`${again.notes}`)], [0, true]);
+    assert.deepEqual([again.subjects, /in the default source and in a named one/.test(`${again.notes}`)], [0, true]);
 
     assert.match(`${(await files.take("a", [["1", 1, 50]], takeOver)).notes}`, /lower than/);
     assert.deepEqual(files.listRecords("1"), ["1 2026-01-01 9999-12-31", "50 2026-01-01 9999-12-31"]);
   });
 
-  it("keeps history up to the job's first day, or to the last listing if the row is blank", async (t) => {
+  it("keeps history up to the job's first day, or to the file's if the row is blank", async (t) => {
     const files = PayrollFiles.open(t, payrollHistory);
     await files.take(undefined, listStaff(2));
     files.wait(30);
@@ -306,17 +307,22 @@ describe("a take-over", () => {
     );
 
     assert.deepEqual(files.listRecords("1"), ["100 2026-01-01 2026-06-30", "200 2026-07-01 9999-12-31"]);
-    assert.deepEqual(files.listRecords("2"), [`100 2026-01-01 ${day(startS)}`]);
+    assert.deepEqual(files.listRecords("2"), ["100 2026-01-01 2026-07-31"]);
   });
 
   it("corrects the ID details of all of a person's references, but only with their first job", async (t) => {
     const files = PayrollFiles.open(t);
     const namesake = { ...getPapers(1), name: "Kim Other" };
-    await files.take(undefined, [
+    const rows: PayRow[] = [
       ["A", 1, 100],
       ["B", 1, 10],
       ["C", namesake, 1],
-    ]);
+    ];
+    for (const [reference, person] of rows) {
+      const papers = typeof person === "number" ? getPapers(person) : person;
+      applyRegistration(files.state, { reference, papers, codeLifeS: 60 });
+    }
+    await files.take(undefined, rows);
     await files.take("a", [["A", renewed, 100]], takeOver);
     await files.take("b", [["B", 1, 10]], takeOver);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { listStaff, PayrollFiles } from "../../testing/payroll-service.ts";
+import { creditScore, listStaff, openEndedIncome, PayrollFiles } from "../../testing/payroll-service.ts";
 
 const unknown = { code: "SUBJECT_UNKNOWN" };
 
@@ -39,12 +39,11 @@ it("ending a row that was held back drops only that doubt", async (t) => {
   assert.deepEqual([files.settle("ended", "b/1"), files.read("c/1")], [[], 50]);
 });
 
-it("records without a source can be ended once, but not confirmed", async (t) => {
+it("a job in the default source is ended with all of its attributes", async (t) => {
   const files = PayrollFiles.open(t);
-  await files.take(undefined, listStaff(2));
-  assert.throws(() => files.settle("current", "1"), unknown);
+  await files.take(undefined, listStaff(2), { mapping: { records: [openEndedIncome, creditScore] } });
 
   files.settle("ended", "1");
-  assert.deepEqual([files.read("1"), files.read("2")], ["none", 100]);
+  assert.deepEqual([files.listRecords("1"), files.read("2")], [[], 100]);
   assert.throws(() => files.settle("ended", "1"), unknown);
 });

@@ -5,18 +5,19 @@ import { findDataset, readDatasets } from "../context.ts";
 import { getToday } from "../import/cells.ts";
 import { createChangeWriter } from "../import/changes.ts";
 import { normalizeReferences } from "../import/report.ts";
+import { listSources } from "../storage/sources.ts";
 import type { State } from "../storage/state.ts";
-import { toReference } from "./career.ts";
+import type { Job } from "./career.ts";
 import { openHoldStores, readHolds, toWithheld, type Withheld } from "./holds.ts";
 import { endJob, isLasting } from "./jobs.ts";
-import { findJob, type Holding } from "./match.ts";
+import { isDefault, toReference } from "./names.ts";
 import { openPeople, type People, type Person, replaceJob } from "./people.ts";
 
 /** What the operator knows about some jobs. */
 export type SettleCommand = {
   /** ID or name. Optional if there is only one dataset. */
   readonly dataset?: string | undefined;
-  /** Such as `acme/17`. To end records without a source, their own reference. */
+  /** Such as `acme/17`, or `17` in the default source. */
   readonly references: readonly string[];
   /** `current` says that the jobs last today, with the values on file. */
   readonly as: "current" | "ended";
@@ -32,34 +33,29 @@ export function applySettlement(state: State, command: SettleCommand, maxAgeS?: 
   const datasets = readDatasets(state.db);
   const dataset = findDataset(datasets, command.dataset);
   const [now, today] = [unixSeconds(systemClock), getToday()];
-  const people = openPeople(state, dataset, now);
+  const people = openPeople(state, dataset);
+  const sources = listSources(state, dataset.id).map(({ name }) => name);
 
-  const confirm = (reference: string): readonly Person[] => {
-    const found = findLastingJob(people, reference, now);
-    if (found === undefined) throw unknown(`"${reference}" isn't a current job in a source`);
-
-    replaceJob(found.person, found.job, {
-      ...found.job,
-      since: Math.min(found.job.since, today),
-      through: today,
-      listedAt: today,
+  /** Changes the current jobs with a reference, and returns their people. */
+  const change = (reference: string, update: (job: Job) => Job): readonly Person[] =>
+    people.listHolders(reference).filter((person) => {
+      const jobs = person.jobs.filter((job) => toReference(job) === reference && isLasting(job, now));
+      for (const job of jobs) replaceJob(person, job, update(job));
+      return jobs.length > 0;
     });
-    return [found.person];
-  };
-  const end = (reference: string): readonly Person[] => {
-    const found = findLastingJob(people, reference, now);
-    if (found)
-      replaceJob(found.person, found.job, { ...endJob(dataset.definition, found.job, today, now), settledAt: today });
+  const confirm = (reference: string): readonly Person[] =>
+    change(reference, (job) => ({ ...job, since: Math.min(job.since, today), through: today, listedAt: today }));
+  const end = (reference: string): readonly Person[] => [
+    ...change(reference, (job) => ({ ...endJob(dataset.definition, job, today, now), settledAt: today })),
+    ...dropDoubts(people, sources, reference),
+  ];
 
-    const affected = [...(found ? [found.person] : []), ...dropDoubts(people, reference)];
-    if (affected.length > 0) return affected;
-
-    const person = people.byOwnReference(reference);
-    if (person && people.endUnsourced(person, () => true).length > 0) return [person];
-    throw unknown(`"${reference}" has no current job or record`);
-  };
   const settled = new Set(
-    [...normalizeReferences(command.references)].flatMap(command.as === "current" ? confirm : end),
+    [...normalizeReferences(command.references)].flatMap((reference) => {
+      const affected = command.as === "current" ? confirm(reference) : end(reference);
+      if (affected.length === 0) throw unknown(`"${reference}" isn't a current job`);
+      return affected;
+    }),
   );
 
   const write = createChangeWriter(state, datasets, dataset, now);
@@ -73,23 +69,17 @@ export function applySettlement(state: State, command: SettleCommand, maxAgeS?: 
   );
 }
 
-function findLastingJob(people: People, reference: string, now: number): Holding | undefined {
-  const [source = "", ...number] = reference.split("/");
-  const found = findJob(people, source, number.join("/"));
-  return found && isLasting(found.job, now) ? found : undefined;
-}
-
-function dropDoubts(people: People, reference: string): readonly Person[] {
-  const [source = ""] = reference.split("/");
-  const doubted = [...people.listMembers(source, NO_END)].filter(({ doubts }) =>
-    doubts.some((doubt) => toReference(doubt) === reference),
-  );
+function dropDoubts(people: People, sources: readonly string[], reference: string): readonly Person[] {
+  const doubted = sources
+    .filter((source) => isDefault(source) || reference.startsWith(`${source}/`))
+    .flatMap((source) => [...people.listMembers(source, NO_END)])
+    .filter(({ doubts }) => doubts.some((doubt) => toReference(doubt) === reference));
   for (const person of doubted) person.doubts = person.doubts.filter((doubt) => toReference(doubt) !== reference);
   return doubted;
 }
 
 function unknown(why: string): FatalError {
   return new FatalError("SUBJECT_UNKNOWN", `${why}, so nothing was changed. Use a reference as status shows it.`, {
-    docsPath: "operate/sources.md#people-without-answers",
+    docsPath: "operate/import.md#people-without-answers",
   });
 }

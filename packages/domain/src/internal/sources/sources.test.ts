@@ -3,14 +3,7 @@ import { describe, it } from "node:test";
 import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
-import {
-  getPapers,
-  listStaff,
-  openEndedIncome,
-  type PayRow,
-  PayrollFiles,
-  PayrollService,
-} from "../../testing/payroll-service.ts";
+import { getPapers, listStaff, openEndedIncome, PayrollFiles, PayrollService } from "../../testing/payroll-service.ts";
 import { day, papers } from "../../testing/world.ts";
 import { applyErasure } from "../erase-person.ts";
 import { replaceAgentKey } from "../offline.ts";
@@ -194,7 +187,7 @@ describe("signing in", () => {
   });
 });
 
-describe("records without a source", () => {
+describe("jobs in the default source", () => {
   it("stop answers beside a job until they're taken over, which keeps the person's key and login", async (t) => {
     const service = await PayrollService.start(t);
     const { world } = service;
@@ -225,24 +218,6 @@ describe("records without a source", () => {
 
     await service.take(undefined, [["X", 5, 1]], { allowEnding: 1 });
     assert.deepEqual([service.read("E1"), service.read("a/E1")], ["none", 100]);
-  });
-
-  it("warn of another employer's file, but not of a month's hires and leavers", async (t) => {
-    const service = await PayrollService.start(t);
-    const warns = async (rows: PayRow[], lists: "changes" | "everyone") =>
-      /another employer/.test(
-        `${(await service.take(undefined, rows, { mapping: { lists }, leaveOut: ["E1"] })).notes}`,
-      );
-    await applyErasure(service.world.state, { reference: "E1" }, t.signal);
-
-    assert.deepEqual(
-      [await warns(listStaff(20), "everyone"), await warns(listStaff(20, 3), "everyone")],
-      [false, false],
-    );
-    assert.deepEqual(
-      [await warns(listStaff(3, 50), "changes"), await warns(listStaff(20, 3), "everyone")],
-      [true, true],
-    );
   });
 });
 

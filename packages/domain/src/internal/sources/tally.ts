@@ -1,17 +1,14 @@
-// What a source's import reports. Nothing here changes what's stored. Times are in Unix seconds.
-import type { IdentityField } from "@quorate/proofs/internal";
+// What an import reports. Nothing here changes what's stored. Times are in Unix seconds.
+import { type IdentityField, NOBODY } from "@quorate/proofs/internal";
 import type { MappedRow } from "../import/mapper.ts";
 import { listFirst } from "../import/notes.ts";
-import type { PlannedImport } from "../import/planned.ts";
-import type { HeldBackRow } from "../import/report.ts";
+import type { HeldBackRow, ImportReport } from "../import/report.ts";
 import { isSameRecord, type RecordBody } from "../storage/records.ts";
-import { type Job, listConflicts, toReference } from "./career.ts";
-import { sharesAttribute } from "./file.ts";
-import type { SourceFile } from "./jobs.ts";
-import type { Matching } from "./match.ts";
+import type { Job, JobValue } from "./career.ts";
+import { toReference } from "./names.ts";
 import type { Person } from "./people.ts";
 
-type Note = "ended" | "settled" | "conflicting" | "unsourced" | "lower";
+type Note = "ended" | "settled" | "conflicting" | "several" | "unsourced" | "lower" | "replaced";
 
 /** What an import has found so far. */
 export type Tally = {
@@ -20,7 +17,7 @@ export type Tally = {
   readonly newPapers: { reference: string; parts: readonly IdentityField[] }[];
   readonly toEnrol: string[];
   /** The references that each note lists. */
-  readonly noted: Record<Note, string[]>;
+  readonly noted: Record<Note, Set<string>>;
 };
 
 const NOTES: Readonly<Record<Note, (list: string) => string>> = {
@@ -31,9 +28,15 @@ const NOTES: Readonly<Record<Note, (list: string) => string>> = {
   conflicting: (list) =>
     `These people have several jobs that can't be added up yet, so they get no answers: ${list}. ` +
     "quorate data-provider status says why.",
+  several: (list) =>
+    `These people get no answers, because they have current records under several references: ${list}. ` +
+    "Import their rows together with --add-up, or give the outdated ones a last day.",
   unsourced: (list) =>
-    `These people also have a record without a source, so they get no answers: ${list}. ` +
-    "Import the file of that record's employer with --source and --take-over.",
+    `These people are in the default source and in a named one, so they get no answers: ${list}. ` +
+    "Import the default source's file with its employer's --source, and --take-over.",
+  replaced: (list) =>
+    `--add-up only adds the rows of one file, so these people's earlier pay was replaced: ${list}. ` +
+    "If that was from another employer, import each employer's file with --source instead.",
   lower: (list) =>
     `These people's values are lower than in the records that were taken over: ${list}. ` +
     "If those included another job, import its file now.",
@@ -46,20 +49,28 @@ export function createTally(): Tally {
     heldBack: [],
     newPapers: [],
     toEnrol: [],
-    noted: { ended: [], settled: [], conflicting: [], unsourced: [], lower: [] },
+    noted: {
+      ended: new Set(),
+      settled: new Set(),
+      conflicting: new Set(),
+      several: new Set(),
+      unsourced: new Set(),
+      lower: new Set(),
+      replaced: new Set(),
+    },
   };
 }
 
 /** Words a tally, and omits its empty parts. */
-export function toReport({ counts, heldBack, newPapers, toEnrol, noted }: Tally): PlannedImport["report"] {
+export function toReport({ counts, heldBack, newPapers, toEnrol, noted }: Tally): Omit<ImportReport, "rows"> {
   const notes = Object.entries(noted)
-    .filter(([, references]) => references.length > 0)
-    .map(([name, references]) => NOTES[name as Note](listFirst(references)));
+    .filter(([, references]) => references.size > 0)
+    .map(([name, references]) => NOTES[name as Note](listFirst([...references])));
 
   return {
     ...counts,
     notes,
-    ...(noted.ended.length === 0 ? {} : { ended: noted.ended.length }),
+    ...(noted.ended.size === 0 ? {} : { ended: noted.ended.size }),
     ...(heldBack.length === 0 ? {} : { heldBack }),
     ...(newPapers.length === 0 ? {} : { newPapers }),
     ...(toEnrol.length === 0 ? {} : { toEnrol }),
@@ -83,44 +94,24 @@ export function countValues(
   counts.corrected += stored.filter((body) => body.validUntil >= now && !isIn(job.values, body)).length;
 }
 
-/** Notes a job that pays less than a record that it took over, which may have included another job. */
-export function noteLowerValue({ noted }: Tally, job: Job, takenOver: readonly RecordBody[], now: number): void {
-  const isLower = (old: RecordBody): boolean => {
+/** Notes a job that pays less than one that it took over, which may have included another. */
+export function noteLowerValue({ noted }: Tally, job: Job, takenOver: readonly Job[], now: number): void {
+  const isLower = (old: JobValue): boolean => {
     const [only, second] = job.values.filter((body) => body.topic === old.topic && body.validUntil >= now);
-    if (old.sumOf || old.validUntil < now || only === undefined || second !== undefined) return false;
+    if (old.sumParts || old.validUntil < now || only === undefined || second !== undefined) return false;
     return (only.values[0] ?? 0n) < (old.values[0] ?? 0n);
   };
-  if (takenOver.some(isLower)) noted.lower.push(toReference(job));
+  if (takenOver.some(({ values }) => values.some(isLower))) noted.lower.add(toReference(job));
 }
 
 /** @param parts Those that changed. Undefined if there were no details to compare with. */
 export function noteNewPapers(
   { newPapers, toEnrol }: Tally,
   { subject }: Person,
-  job: Job,
+  reference: string,
   parts: readonly IdentityField[] | undefined,
 ): void {
-  if (parts === undefined) return;
-
-  newPapers.push({ reference: toReference(job), parts });
-  if (subject.keys !== undefined && parts.length > 1) toEnrol.push(toReference(job));
-}
-
-/** Notes a job whose person will get no answers. */
-export function noteHolds(
-  run: Tally & Matching & { readonly file: SourceFile; readonly hasUnsourced: boolean },
-  person: Person,
-  job: Job,
-): void {
-  const { people, file, now, noted, hasUnsourced, isListed } = run;
-  // Their job under an old number ends with this file.
-  const isLeaving = (other: Job): boolean =>
-    other.source === job.source && !isListed(other.number) && file.listsEveryone;
-  const jobs = person.jobs.filter((other) => !isLeaving(other));
-  if (listConflicts(file.definition, { jobs, doubts: [] }, now).length > 0) noted.conflicting.push(toReference(job));
-  if (!hasUnsourced || person.isNew || job.endsAt < now) return;
-
-  const unsourced = people.byIdentity(job.papers).flatMap(people.listUnsourced);
-  if (unsourced.some(({ body }) => body.validUntil >= now && sharesAttribute(file, body)))
-    noted.unsourced.push(toReference(job));
+  const isSomeoneElse = parts === undefined ? subject.person === NOBODY : parts.length > 1;
+  if (subject.keys !== undefined && isSomeoneElse) toEnrol.push(reference);
+  if (parts !== undefined) newPapers.push({ reference, parts });
 }

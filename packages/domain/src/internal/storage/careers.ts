@@ -1,4 +1,5 @@
-import { type Career, type Doubt, type Job, toReference } from "../sources/career.ts";
+import type { Career, Doubt, Job } from "../sources/career.ts";
+import { IS_DEFAULT, toReference } from "../sources/names.ts";
 import type { State } from "./state.ts";
 import { getIdentityKey, type StoredSubject } from "./subjects.ts";
 
@@ -17,6 +18,8 @@ export type Careers = {
   save(subject: StoredSubject, datasetId: number, career: Career, index: CareerIndex): void;
   /** The IDs of the subjects who have or had a job or a doubt with this reference or login, the latest first. */
   listHolders(datasetId: number, reference: string): readonly number[];
+  /** The IDs of the subjects who have or had a number in any dataset's default source, the latest first. */
+  listDefaultHolders(number: string): readonly number[];
   /** The IDs of the subjects who have a doubt in a source, or a job that ends after a time. */
   listMembers(datasetId: number, source: string, after: number): readonly number[];
   listMaybeHeld(datasetId: number, now: number, maxAgeS: number | undefined): readonly number[];
@@ -42,6 +45,10 @@ export function createCareers({ db, vault }: State): Careers {
   const selectHolders = db.prepare(
     "SELECT subject_id AS id FROM alias INDEXED BY alias_by_tag WHERE tag = ? AND dataset_id = ? ORDER BY ends_at DESC",
   );
+  const selectDefaultHolders = db.prepare(
+    `SELECT subject_id AS id FROM alias INDEXED BY alias_by_tag WHERE tag = ? AND ${IS_DEFAULT} AND ends_at < ${NEVER}
+     ORDER BY ends_at DESC, subject_id DESC`,
+  );
   const selectMembers = db.prepare(
     "SELECT subject_id AS id FROM alias WHERE dataset_id = ? AND source = ? AND ends_at > ?",
   );
@@ -60,8 +67,9 @@ export function createCareers({ db, vault }: State): Careers {
   const listJobTags = ({ papers }: StoredSubject, job: Job): Uint8Array[] => {
     const tags = toTags(toReference(job), job.login, job.formerReference);
     // One employer may still have the passport that another has replaced.
-    const identity = getIdentityKey(job.papers);
-    return papers && identity === getIdentityKey(papers) ? tags : [...tags, vault.tag("identity", identity)];
+    const identity = job.papers && getIdentityKey(job.papers);
+    const isOther = identity !== undefined && identity !== (papers && getIdentityKey(papers));
+    return isOther ? [...tags, vault.tag("identity", identity)] : tags;
   };
   const listDoubtTags = (doubt: Doubt): (Uint8Array | null)[] =>
     doubt.isTheirs ? toTags(toReference(doubt), doubt.login) : [null];
@@ -92,6 +100,7 @@ export function createCareers({ db, vault }: State): Careers {
       saveAliases(subject, datasetId, career);
     },
     listHolders: (datasetId, reference) => toIds(selectHolders.all(vault.tag("reference", reference), datasetId)),
+    listDefaultHolders: (number) => toIds(selectDefaultHolders.all(vault.tag("reference", number))),
     listMembers: (datasetId, source, after) => toIds(selectMembers.all(datasetId, source, after)),
     listMaybeHeld: (datasetId, now, maxAgeS = now) => toIds(selectMaybeHeld.all(datasetId, now, now - maxAgeS)),
   };

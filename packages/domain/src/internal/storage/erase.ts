@@ -20,7 +20,6 @@ const ERASURES = [
   "DELETE FROM view_log WHERE subject_id = ?",
   "DELETE FROM career WHERE subject_id = ?",
   "DELETE FROM alias WHERE subject_id = ?",
-  "DELETE FROM former WHERE subject_id = ?",
   "DELETE FROM history WHERE subject_id = ?",
   "DELETE FROM enrolment_code WHERE subject_id = ?",
   "DELETE FROM held_key WHERE subject_id = ?",

@@ -6,6 +6,7 @@ import { startS } from "../../testing/world.ts";
 import { countUnconfirmed, countUnsourced, isExpired } from "./freshness.ts";
 
 const [present, withHistory] = [createDataset(), createDataset(payrollHistory)];
+const today = startS - (startS % 86_400);
 const confirmed = createRecord(1, createPay(1, 0, 200), { confirmedAt: 10 });
 
 it("a record expires one second after its maximum age, whatever time the question names", () => {
@@ -29,15 +30,15 @@ it("a record from an earlier release is exempt only as history that has ended", 
 it("records count as expiring in the last third of their age, unless they end before that", async (t) => {
   const files = PayrollFiles.open(t);
   const ending = [{ ...openEndedIncome, validUntil: { column: "last day" } }];
-  await files.take(undefined, [...listStaff(2), ["3", 3, 1, "2026-11-19"]], { mapping: { records: ending } });
-  const count = (ageS: number) => countUnconfirmed(files.state, 1, MAX_AGE_S, startS + ageS);
-  const none = { missing: 0, expiring: 0, expired: 0 };
-  const expiring = { ...none, expiring: 2, expiresAt: startS + MAX_AGE_S };
+  await files.take(undefined, [...listStaff(2), ["3", 3, 1, "2026-11-18"]], { mapping: { records: ending } });
+  const count = (ageS: number) => countUnconfirmed(files.state, 1, MAX_AGE_S, today + ageS);
+  const none = { expiring: 0, expired: 0 };
+  const expiring = { ...none, expiring: 2, expiresAt: today + MAX_AGE_S };
 
   assert.deepEqual(count(40 * 86_400), { ...none, expiresAt: undefined });
   assert.deepEqual([count(40 * 86_400 + 1), count(MAX_AGE_S)], [expiring, expiring]);
   assert.deepEqual(count(MAX_AGE_S + 1), { ...none, expired: 2, expiresAt: undefined });
-  assert.deepEqual(countUnconfirmed(files.state, 1, undefined, startS + MAX_AGE_S + 1), none);
+  assert.deepEqual(countUnconfirmed(files.state, 1, undefined, today + MAX_AGE_S + 1), none);
   assert.deepEqual(
     [countUnsourced(files.state, 1, startS), countUnsourced(files.state, 1, startS + MAX_AGE_S)],
     [3, 2],

@@ -1,12 +1,11 @@
 // Whether imports still confirm the records. Times are in Unix seconds.
 import type { Dataset } from "../context.ts";
+import { IS_DEFAULT } from "../sources/names.ts";
 import type { StoredRecord } from "./records.ts";
 import type { State } from "./state.ts";
 
 /** What a dataset's imports no longer confirm. */
 export type Unconfirmed = {
-  /** People who still get answers, although the last import had no value for them. 0 once its mapping has `lists`. */
-  readonly missing: number;
   /** Current records in the last third of `maxRecordAgeS`. */
   readonly expiring: number;
   /** Current records that are older, and give no answers. */
@@ -44,10 +43,8 @@ export function countUnconfirmed(
   maxAgeS: number | undefined,
   now: number,
 ): Unconfirmed {
-  const selectMissing = db.prepare("SELECT coalesce(max(people), 0) AS n FROM missing WHERE dataset_id = ?");
-  const missing = selectMissing.get(datasetId)?.n as number;
   const ending = findEnding(db, datasetId, now);
-  if (maxAgeS === undefined) return { missing, expiring: 0, expired: 0, ...ending };
+  if (maxAgeS === undefined) return { expiring: 0, expired: 0, ...ending };
 
   // A record that ends before it would expire needs no confirmation.
   const selectAged = db.prepare(
@@ -60,25 +57,20 @@ export function countUnconfirmed(
 
   const expired = readAged(0, now - maxAgeS);
   const expiring = readAged(now - maxAgeS, now - maxAgeS * WARNING_SHARE);
-  return { missing, expiring: expiring.n, expired: expired.n, expiresAt: expiring.first ?? undefined, ...ending };
+  return { expiring: expiring.n, expired: expired.n, expiresAt: expiring.first ?? undefined, ...ending };
 }
 
 function findEnding(db: State["db"], datasetId: number, now: number): Pick<Unconfirmed, "ending"> {
-  // If a mapping's last day isn't stored, it's the December 31 that was proposed for everyone.
   // A source's jobs are counted instead of its records, which are dropped once they're over.
   const select = db.prepare(
-    `WITH ends AS (
-       SELECT valid_until, sum(n) AS n FROM record_tally WHERE dataset_id = :datasetId AND is_derived = 0 GROUP BY 1
-     ), fixed AS (SELECT source, valid_until FROM fixed_end WHERE dataset_id = :datasetId)
-     SELECT sum(n) AS records, min(valid_until) AS at FROM (
-       SELECT valid_until, n FROM ends WHERE valid_until IN (SELECT valid_until FROM fixed WHERE source = '')
-         OR NOT EXISTS (SELECT 1 FROM fixed WHERE source = '') AND strftime('%m-%d', valid_until, 'unixepoch') = '12-31'
-         AND n > 2 * (SELECT coalesce(sum(n), 0) FROM ends AS later WHERE later.valid_until > ends.valid_until)
-       UNION ALL SELECT min(valid_until), jobs FROM fixed JOIN source ON name = fixed.source
-         WHERE dataset_id = :datasetId AND jobs > 0 GROUP BY name
-     ) WHERE valid_until < :before`,
+    `SELECT sum(jobs) AS records, min(valid_until) AS at FROM (
+       SELECT name, min(valid_until) AS valid_until, jobs FROM fixed_end JOIN source USING (dataset_id)
+       WHERE name = fixed_end.source AND dataset_id = :datasetId AND jobs > 0 AND valid_until < :before GROUP BY name
+     ) WHERE EXISTS
+       (SELECT 1 FROM alias WHERE dataset_id = :datasetId AND source = name AND ends_at >= min(:now, valid_until))`,
   );
-  const { records, at } = select.get({ datasetId, before: now + FIXED_END_WARNING_S }) as Record<string, number | null>;
+  const found = select.get({ datasetId, now, before: now + FIXED_END_WARNING_S });
+  const { records, at } = found as Record<string, number | null>;
   return records && at ? { ending: { records, at } } : {};
 }
 
@@ -95,16 +87,10 @@ export function setFixedEnds(
   for (const [topic, validUntil] of ends) upsert.run(datasetId, source, `${topic}`, validUntil ?? null);
 }
 
-/** The number of current records that were imported without a source. */
+/** The number of people who have a current job in the default source. */
 export function countUnsourced({ db }: State, datasetId: number, now: number): number {
   const select = db.prepare(
-    "SELECT coalesce(sum(n), 0) AS n FROM record_tally WHERE dataset_id = ? AND valid_until >= ? AND is_derived = 0",
+    `SELECT count(DISTINCT subject_id) AS n FROM alias WHERE dataset_id = ? AND ${IS_DEFAULT} AND ends_at >= ?`,
   );
   return select.get(datasetId, now)?.n as number;
-}
-
-/** Stores an import's count of missing people by topic, so that importing another attribute doesn't clear it. */
-export function setMissing({ db }: State, datasetId: number, topics: Iterable<bigint>, people: number): void {
-  const upsert = db.prepare("INSERT INTO missing VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET people = excluded.people");
-  for (const topic of topics) upsert.run(datasetId, `${topic}`, people);
 }

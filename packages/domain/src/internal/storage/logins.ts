@@ -6,18 +6,14 @@ type LoginHolder = { readonly id: number; readonly endsAt: number };
 /**
  * The ID of the one subject who holds a login now.
  *
- * @param findOwner Finds whoever has it as their own reference. That only counts if no job has ever had it.
+ * @param findFormer Finds whoever the login still opens if no current job has it.
  */
 export function findLoginOwner(
   holders: readonly LoginHolder[],
   now: number,
-  findOwner: () => { readonly id: number; readonly hasOnlyJobs: boolean } | undefined,
+  findFormer: () => number | undefined,
 ): number | undefined {
-  if (holders.length === 0) {
-    const owner = findOwner();
-    return owner?.hasOnlyJobs ? undefined : owner?.id;
-  }
-
   const [id, other] = new Set(holders.filter(({ endsAt }) => endsAt >= now).map((holder) => holder.id));
-  return other === undefined ? id : undefined;
+  if (other !== undefined) return undefined;
+  return id ?? findFormer();
 }

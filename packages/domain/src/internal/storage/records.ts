@@ -20,10 +20,6 @@ export type RecordBody = RecordMeta & {
   /** The index of the attribute or schema. */
   readonly topic: bigint;
   readonly values: readonly bigint[];
-  /** For a sum across references: the subjects whose rows it includes. */
-  readonly sumOf?: readonly number[];
-  /** Some of the sum's parts have ended or moved to a source, so it gives no answers. `sumOf` lists the others. */
-  readonly isStaleSum?: true;
 };
 
 /** A stored record. */
@@ -41,8 +37,6 @@ export type StoredRecord = {
   readonly placed: bigint | undefined;
   /** When an import last listed it, in Unix seconds. 0 for a copy, or if that isn't known. */
   readonly confirmedAt: number;
-  /** It's computed from the person's jobs, rather than imported without a source. */
-  readonly isDerived: boolean;
 };
 
 /** A record that an import wants stored. */
@@ -56,11 +50,8 @@ export type Records = {
   copies(subjectId: number, datasetId: number): readonly StoredRecord[];
   /** Makes or updates a record's copy. */
   copy(dataset: Dataset, record: StoredRecord, hostedKey: SubjectKeys): void;
-  /**
-   * Makes these the subject's derived records, or their others. An unchanged record keeps its leaf and copy, and so its
-   * consents. Call it in a transaction.
-   */
-  replace(dataset: Dataset, subject: StoredSubject, wanted: readonly WantedRecord[], isDerived: boolean): void;
+  /** Makes these the subject's records. An unchanged one keeps its leaf and copy, and so its consents. Call it in a transaction. */
+  replace(dataset: Dataset, subject: StoredSubject, wanted: readonly WantedRecord[]): void;
   /** Recomputes a subject's leaves after their keys changed. */
   rekey(datasets: readonly Dataset[], subject: StoredSubject): void;
   /** Recomputes the leaf of a record or a copy after its budget was renewed. */
@@ -101,11 +92,6 @@ export function isValidAt({ body, leaf }: StoredRecord, time: number): boolean {
   return leaf !== EMPTY && body.validFrom <= time && time <= body.validUntil;
 }
 
-/** Whether a record has neither been removed nor computed from jobs. */
-export function isUnsourced({ leaf, isDerived }: StoredRecord): boolean {
-  return leaf !== EMPTY && !isDerived;
-}
-
 /** Whether two records have the same topic, and a time at which both apply. */
 export function overlaps(one: RecordBody, other: RecordBody): boolean {
   return one.topic === other.topic && one.validFrom <= other.validUntil && other.validFrom <= one.validUntil;
@@ -140,7 +126,7 @@ export function createRecords({ db, vault }: State): Records {
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
   const upsert = db.prepare(
     `INSERT INTO record (id, dataset_id, subject_id, body, leaf, valid_until, confirmed_at, is_derived)
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET body = excluded.body, leaf = excluded.leaf,
+     VALUES (?, ?, ?, ?, ?, ?, ?, 1) ON CONFLICT (id) DO UPDATE SET body = excluded.body, leaf = excluded.leaf,
      valid_until = excluded.valid_until, confirmed_at = excluded.confirmed_at`,
   );
   const setConfirmed = db.prepare("UPDATE record SET confirmed_at = ? WHERE id = ?");
@@ -149,8 +135,6 @@ export function createRecords({ db, vault }: State): Records {
     `DELETE FROM record WHERE id IN
      (SELECT id FROM record WHERE leaf = '0' AND coalesce(placed, '0') = '0' LIMIT ${MAX_DROPPED})`,
   );
-  const addFormer = db.prepare("INSERT INTO former VALUES (?, ?) ON CONFLICT DO NOTHING");
-  const dropFormer = db.prepare("DELETE FROM former WHERE subject_id = ? AND dataset_id = ?");
   const setLeaf = db.prepare("UPDATE record SET leaf = ? WHERE id = ?");
   const count = db.prepare("SELECT coalesce(sum(n), 0) AS n FROM record_tally WHERE dataset_id = ?");
 
@@ -174,7 +158,6 @@ export function createRecords({ db, vault }: State): Records {
     slot: (row.slot as number | null) ?? undefined,
     placed: number(row.placed),
     confirmedAt: (row.confirmed_at as number | null) ?? 0,
-    isDerived: row.is_derived === 1,
   });
   const of = (subjectId: number, datasetId: number): readonly StoredRecord[] =>
     select.all(subjectId, datasetId).map(read);
@@ -185,8 +168,8 @@ export function createRecords({ db, vault }: State): Records {
     else setLeaf.run(text(EMPTY), id);
   };
 
-  const replace: Records["replace"] = (dataset, subject, wanted, isDerived) => {
-    const stored = of(subject.id, dataset.id).filter((one) => one.leaf !== EMPTY && one.isDerived === isDerived);
+  const replace: Records["replace"] = (dataset, subject, wanted) => {
+    const stored = of(subject.id, dataset.id).filter((one) => one.leaf !== EMPTY);
     const unused = new Set(stored);
     const take = (fits: (record: StoredRecord) => boolean): StoredRecord | undefined => {
       const found = stored.find((record) => unused.has(record) && fits(record));
@@ -195,14 +178,13 @@ export function createRecords({ db, vault }: State): Records {
     };
     const write = (id: number, { body, confirmedAt }: WantedRecord, leaf: bigint | undefined): void => {
       const sealed = vault.seal(context(id), body);
-      upsert.run(id, dataset.id, subject.id, sealed, text(leaf), body.validUntil, confirmedAt, Number(isDerived));
+      upsert.run(id, dataset.id, subject.id, sealed, text(leaf), body.validUntil, confirmedAt);
     };
 
     const changed: WantedRecord[] = [];
     for (const record of wanted) {
       const same = take(({ body }) => isSameRecord(body, record.body));
       if (same === undefined) changed.push(record);
-      else if (!isDeepStrictEqual(same.body, record.body)) write(same.id, record, same.leaf);
       else if (same.confirmedAt !== record.confirmedAt) setConfirmed.run(record.confirmedAt, same.id);
     }
 
@@ -216,9 +198,6 @@ export function createRecords({ db, vault }: State): Records {
       write(id, record, computeLeaf(dataset, record.body, subject));
     }
     for (const record of unused) remove(record);
-
-    const isFirstOrLast = (stored.length === 0) !== (wanted.length === 0);
-    if (!isDerived && isFirstOrLast) (wanted.length === 0 ? addFormer : dropFormer).run(subject.id, dataset.id);
   };
 
   return {

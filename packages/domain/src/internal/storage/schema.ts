@@ -282,4 +282,9 @@ ALTER TABLE use ADD COLUMN is_renewed INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE question ADD COLUMN threshold BLOB;
 CREATE INDEX question_untagged ON question (id) WHERE threshold IS NULL;
 `,
+  `
+-- every record now follows from a career; migrateToDefaultSource moves those with is_derived = 0
+DROP TABLE missing;
+DROP TABLE former;
+`,
 ];

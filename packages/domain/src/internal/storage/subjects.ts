@@ -13,8 +13,8 @@ import {
   subjectIdOf,
 } from "@quorate/proofs/internal";
 import { romanizeChinese } from "@quorate/proofs/internal/chinese";
+import { IS_DEFAULT } from "../sources/names.ts";
 import { findLoginOwner } from "./logins.ts";
-import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 import type { Vault } from "./vault.ts";
 
@@ -33,7 +33,7 @@ export type StoredSubject = {
   readonly keys?: SubjectKeys | undefined;
   /** The enrollment from before the identity document was replaced. If that was a mistake, its key is restored. */
   readonly former?: Former | undefined;
-  /** A source added them, so `reference` is that of one of their jobs. */
+  /** An import added them, so `reference` is that of one of their jobs. */
   readonly isSourced?: true | undefined;
 };
 
@@ -65,13 +65,9 @@ export type Upserted = {
   readonly isNew: boolean;
   /** The identity document was replaced, so the subject's records need new leaves. */
   readonly hasNewIdentity: boolean;
-  /** More than one part of the document changed, so the subject's keys and codes are void and they need a new code. */
-  readonly isCutOff: boolean;
-  /** The parts of the document that changed. All of them if there was none to compare with. */
-  readonly changes: readonly IdentityField[];
 };
 
-type Correction = { readonly correct?: boolean | "samePerson" | undefined; readonly respell?: boolean | undefined };
+type Correction = { readonly correct?: boolean | undefined; readonly respell?: boolean | undefined };
 
 /** Subjects of a provider. */
 export type Subjects = {
@@ -98,8 +94,7 @@ export type Subjects = {
    * Adds or finds a subject. Another spelling of the same identity document changes nothing, unless it's respelled
    * explicitly. If one part differs, as after a passport renewal or a marriage, the other two identify the person.
    *
-   * @throws FatalError `PAPERS_INVALID`, or `PAPERS_DIFFER` for a changed document that isn't a correction, or for
-   *   another person's where the correction only allows the same person.
+   * @throws FatalError `PAPERS_INVALID`, or `PAPERS_DIFFER` for a changed document that isn't a correction.
    */
   upsert(reference: string, papers?: IdentityDocument, options?: Correction): Upserted;
   /** Like `upsert`, for a known subject. */
@@ -174,11 +169,10 @@ export function createSubjects({ db, vault }: State): Subjects {
     `SELECT (SELECT n FROM tally WHERE name = 'subjects') AS subjects,
      (SELECT n FROM tally WHERE name = 'enrolled') AS enrolled`,
   );
-  const byAlias = db.prepare("SELECT subject_id AS id, ends_at FROM alias WHERE tag = ? ORDER BY ends_at DESC");
-  const selectOnlyJobs = db.prepare(
-    `SELECT 1 FROM career WHERE subject_id = ?1 AND NOT EXISTS
-     (SELECT 1 FROM record WHERE subject_id = ?1 AND is_derived = 0 AND valid_until >= ?2 AND ${IS_LIVE})`,
+  const byAlias = db.prepare(
+    "SELECT subject_id AS id, ends_at FROM alias WHERE tag = ? ORDER BY ends_at DESC, subject_id DESC",
   );
+  const selectNamedJob = db.prepare(`SELECT 1 FROM alias WHERE subject_id = ? AND NOT (${IS_DEFAULT})`);
   const othersWith = db.prepare("SELECT subject_id FROM held_key WHERE tag = ? AND subject_id <> ?");
   const holders = db.prepare("SELECT subject_id FROM held_key WHERE tag = ?");
   const holds = db.prepare("SELECT 1 FROM held_key WHERE tag = ? AND subject_id = ?");
@@ -293,12 +287,6 @@ export function createSubjects({ db, vault }: State): Subjects {
     const isKnown = differing !== undefined && differing.length <= 1;
     const { id, keys, isSourced } = existing;
     const old = restoreFormerKeys(existing, papers);
-    if (correct === "samePerson" && !isKnown && old === undefined && existing.person !== NOBODY)
-      throw new FatalError(
-        "PAPERS_DIFFER",
-        `"${reference}" would become somebody else. ${describeDifference(differing)} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference. To store the others meanwhile, use --leave-out.`,
-        { docsPath: "operate/import.md" },
-      );
 
     const isCutOff =
       hasNewIdentity && !isKnown && old === undefined && (keys !== undefined || openCode.get(id) !== undefined);
@@ -316,8 +304,7 @@ export function createSubjects({ db, vault }: State): Subjects {
 
     write(subject);
     if (hasNewIdentity && (!isKnown || old !== undefined)) dropCodes.run(id);
-    const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as IdentityField[]));
-    return { subject, isNew: false, hasNewIdentity, isCutOff, changes };
+    return { subject, isNew: false, hasNewIdentity };
   };
 
   return {
@@ -327,8 +314,9 @@ export function createSubjects({ db, vault }: State): Subjects {
       const aliases = byAlias.all(vault.tag("reference", login));
       const jobs = aliases.map((row) => ({ id: row.id as number, endsAt: row.ends_at as number }));
       const id = findLoginOwner(jobs, now, () => {
+        // Someone who was only registered, or has left the default source, may still see their history.
         const owner = find(login);
-        return owner && { id: owner.id, hasOnlyJobs: selectOnlyJobs.get(owner.id, now) !== undefined };
+        return owner?.reference === login && selectNamedJob.get(owner.id) === undefined ? owner.id : undefined;
       });
       return id === undefined ? undefined : demand(id);
     },
@@ -416,7 +404,7 @@ export function createSubjects({ db, vault }: State): Subjects {
 }
 
 function unchanged(subject: StoredSubject): Upserted {
-  return { subject, isNew: false, hasNewIdentity: false, isCutOff: false, changes: [] };
+  return { subject, isNew: false, hasNewIdentity: false };
 }
 
 /** The birth date and document number, which make two references one person. */

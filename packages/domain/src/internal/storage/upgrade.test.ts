@@ -8,7 +8,7 @@ import { createSubjects } from "./subjects.ts";
 
 /** Reverts later migrations, to get a state of the first format. */
 const downgrade = `
-  DROP TABLE former; DROP TABLE record_tally; DROP TABLE tally; DROP TABLE fixed_end;
+  DROP TABLE record_tally; DROP TABLE tally; DROP TABLE fixed_end;
   DROP TABLE source; DROP TABLE career; DROP TABLE alias; ALTER TABLE record DROP COLUMN is_derived;
   DROP INDEX one_time_key_holders; CREATE INDEX one_time_key_by_expiry ON one_time_key (expiry);
   DROP INDEX audit_by_query;
@@ -25,7 +25,6 @@ const downgrade = `
   DROP INDEX subject_by_number_tag; ALTER TABLE subject DROP COLUMN number_tag;
   DROP TABLE history;
   ALTER TABLE record DROP COLUMN confirmed_at; ALTER TABLE record DROP COLUMN valid_until;
-  DROP TABLE missing;
   DROP TABLE consent_log;
   DROP TABLE erasure; DROP TABLE erasure_tag; DROP TABLE view_log;
   DROP INDEX publication_by_dataset; DROP INDEX publication_current;
