@@ -34,6 +34,10 @@ export function numberIn(text: string): FoundNumber | undefined {
 
   // With a plus sign and spaces, it's a phone number.
   if (text.length > 60 || !/\d/.test(text) || /^\s*\+\d+ /.test(text)) return undefined;
+  // IDs such as `E1042` fill whole columns, so they aren't parsed.
+  const [prefix] = /^[A-Z]+(?=\d+$)/.exec(text) ?? [];
+  if (prefix !== undefined && !isUnit(prefix)) return undefined;
+
   const readings: { [M in DecimalMark]?: string } = {};
   let unit = "";
   for (const mark of [".", ","] as const) {
