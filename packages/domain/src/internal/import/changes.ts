@@ -2,7 +2,7 @@
 import { type IdentityDocument, NO_END } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import { type Career, deriveRecords, groupJobs, listTurningPoints } from "../sources/career.ts";
-import { openHoldStores, readHolds } from "../sources/holds.ts";
+import { listHolds, openHoldStores, readHolds } from "../sources/holds.ts";
 import { isLasting } from "../sources/jobs.ts";
 import { isDefault, toReference } from "../sources/names.ts";
 import { listSources } from "../storage/sources.ts";
@@ -28,7 +28,8 @@ export function createChangeWriter(
 ): (change: SubjectChange) => void {
   const stores = openHoldStores(state);
   const { subjects, records, careers } = stores;
-  const kinds = new Set(listSources(state, dataset.id).map(({ name }) => isDefault(name)));
+  /** Whether the dataset has both the default source and a named one. */
+  const isMixed = new Set(listSources(state, dataset.id).map(({ name }) => isDefault(name))).size === 2;
 
   const writeSubject = ({ subjectId: id, added, papers }: SubjectChange): StoredSubject => {
     if (added !== undefined) subjects.add({ id, ...added });
@@ -42,8 +43,14 @@ export function createChangeWriter(
 
   const findHeldFrom = (subject: StoredSubject, career: Career): number | undefined => {
     const times = [now, ...listTurningPoints(career).filter((time) => time > now && time <= NO_END)];
-    const isHeld = (asOf: number): boolean =>
-      readHolds(stores, dataset, subject, { asOf, now, maxAgeS: undefined }, career).length > 0;
+    const isHeld = (asOf: number): boolean => {
+      const when = { asOf, now, maxAgeS: undefined };
+      // Any other hold under another reference is in the index of that reference's career.
+      const holds = isMixed
+        ? readHolds(stores, dataset, subject, when, career)
+        : listHolds(dataset.definition, career, when);
+      return holds.length > 0;
+    };
     const time = times.find(isHeld);
     // The clock may be set back.
     return time === now ? 0 : time;
@@ -66,7 +73,7 @@ export function createChangeWriter(
   return (change) => {
     const subject = writeSubject(change);
     if (change.career !== undefined) writeCareer(subject, change.career);
-    if (change.added !== undefined || (change.papers === undefined && kinds.size < 2)) return;
+    if (change.added !== undefined || !isMixed) return;
 
     // A job in the default source holds back the named ones under any of the person's references.
     for (const other of subjects.withIdentity(subject)) {

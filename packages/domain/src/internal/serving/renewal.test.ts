@@ -18,7 +18,7 @@ const SPENT = "BUDGET_SPENT";
 /** Gives the subject a record without an end, for 3 answers a year. */
 async function importIncome(world: World, amount = 52_000): Promise<void> {
   world.close();
-  await world.importCsv(`employee,income,from,until,budget\nE1,${amount},${day(startS - 86_400 * 30)},,3\n`, "correct");
+  await world.importCsv(`employee,income,from,until,budget\nE1,${amount},${day(startS - 86_400 * 30)},,3\n`);
   await world.open();
   world.publish();
 }

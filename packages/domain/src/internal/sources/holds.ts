@@ -41,8 +41,8 @@ export function openHoldStores(state: State): HoldStores {
   return { subjects: createSubjects(state), records: createRecords(state), careers: createCareers(state) };
 }
 
-/** Lists a career's holds. */
-function listHolds(
+/** Lists the holds that one career gives by itself. */
+export function listHolds(
   definition: DatasetDefinition,
   career: Career,
   { asOf, now, maxAgeS = Number.POSITIVE_INFINITY }: Times,
