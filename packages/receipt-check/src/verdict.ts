@@ -78,7 +78,9 @@ export function judgeReceipt(facts: ReceiptFacts, statement?: string | undefined
   const isAccepted = verdict === "accepted";
   const summary = summarize(isAccepted, answer, listUnknowns(facts));
   const sentences = keyRisk === undefined ? [summary] : [describeKeyRisk(keyRisk), summary];
-  if (facts.transaction === "unchecked") sentences.push("Its transaction hash is unchecked, and may be wrong.");
+  // Without the chain, the summary already says that nothing was checked there.
+  if (facts.transaction === "unchecked" && facts.chain !== "not-asked")
+    sentences.push("Its transaction hash is unchecked, and may be wrong.");
   return {
     verdict,
     isYes: isAccepted && answer,
