@@ -25,6 +25,8 @@ type Applicant = { readonly id: string; readonly browser: FormBrowser };
 
 /** The pause between reloads, which keeps one visitor within the page's rate limit. */
 const RELOAD_MS = 250;
+/** Those who wait for the others to sign in ask for more time, well within the page's idle limit. */
+const RENEW_MS = 45_000;
 
 const options = readBenchOptions(USAGE, { people: { type: "string" }, json: { type: "boolean" } });
 const count = Number(options.people ?? pickSize(50_000, 1));
@@ -61,6 +63,7 @@ if (options.json) console.log(JSON.stringify({ consent: { row, rush, monthlyImpo
 async function signInAll(applicants: readonly Job[]): Promise<readonly Applicant[]> {
   const terms = { statement: { attribute: "annual income", atLeast: "100000 USD" }, maxPrice: "1" };
   const signedIn: Applicant[] = [];
+  let renewedMs = performance.now();
 
   for (const job of applicants) {
     const { id, url } = await lender.startCheck({ ...terms, providerUrl: payroll.url, identityDocument: job.papers });
@@ -71,6 +74,10 @@ async function signInAll(applicants: readonly Job[]): Promise<readonly Applicant
     await browser.submit({ action: "login" });
     await browser.submit({ employee: job.reference });
     signedIn.push({ id, browser });
+
+    if (performance.now() - renewedMs < RENEW_MS) continue;
+    renewedMs = performance.now();
+    for (const waiting of signedIn) await waiting.browser.open();
   }
   return signedIn;
 }

@@ -3,6 +3,7 @@
 export * from "./index.ts";
 export type { AuditLogEntry } from "./internal/audit.ts";
 export { domainConfigSchema, type LoginConfig, parseDomainConfig } from "./internal/config.ts";
+export { checkLogout, type LogoutSupport } from "./internal/consent/check-logout.ts";
 export { listAmountColumns } from "./internal/import/amount-columns.ts";
 export { type ColumnCounts, countColumns } from "./internal/import/count-columns.ts";
 export type { ImportMapping } from "./internal/import/mapping.ts";

@@ -19,7 +19,7 @@ export const QUERY_MODULES: GuardModules = {
   consent: {
     package: "domain",
     sources: [
-      "internal/consent/{cookies,decide,fresh-login,links,login,mailbox,page,review,sign-in,steps}.ts",
+      "internal/consent/{check-logout,cookies,decide,fresh-login,links,login,mailbox,page,review,sessions,sign-in,sign-out,steps}.ts",
       "internal/storage/logins.ts",
     ],
     tests: ["internal/consent/*.test.ts", "internal/storage/logins.test.ts"],

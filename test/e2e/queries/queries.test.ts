@@ -23,6 +23,7 @@ import { until } from "@quorate/testkit";
 import { createDomainClient } from "@quorate/wire/internal";
 import { type Abi, type Address, parseEther } from "viem";
 import { generatePrivateKey } from "viem/accounts";
+import { startCertifiedIssuer } from "../../../packages/domain/src/testing/certified-issuer.ts";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
 import { createSafe } from "../../support/safe.ts";
@@ -315,13 +316,13 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       );
       const { code } = await ok(["data-provider", "register", "E-1", ...ID_DOCUMENT], provider);
 
-      const client = ["--client-id", "quorate", "--url", "https://harbor.example/pay/", "--logout-redirect"];
-      await ok(["data-provider", "login", "https://login.harbor.example", ...client], provider);
+      const callback = "https://harbor.example/pay/consent/callback";
+      await using issuer = await startCertifiedIssuer({ getCallback: () => callback });
+      const connect = ["data-provider", "login", issuer.issuer, "--client-id", "quorate", "--url"];
+      await ok([...connect, "https://harbor.example/pay/"], provider);
+      await fails([...connect, "https://harbor.example/other/"], { code: "DOMAIN_CONFIG", exit: 2 }, provider);
       const { login, identifier, thresholdsPerAsker } = JSON.parse(readFileSync(made.settings as string, "utf8"));
-      assert.deepEqual(
-        [login.redirectUri, login.logoutRedirect, identifier, thresholdsPerAsker],
-        ["https://harbor.example/pay/consent/callback", true, "tax number", 3],
-      );
+      assert.deepEqual([login.redirectUri, identifier, thresholdsPerAsker], [callback, "tax number", 3]);
 
       const agent = startCommand(["data-provider", "start", "--json"], provider);
       t.after(() => agent.child.kill("SIGKILL"));

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import type { LogoutSupport } from "@quorate/domain/internal";
 import type { Command } from "commander";
 import { hasJoined, readMembership } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
@@ -18,8 +19,13 @@ type LoginOptions = {
   readonly claim: string;
   readonly scope: string;
   readonly url?: string;
-  readonly logoutRedirect?: boolean;
   readonly allowStaleLogin?: boolean;
+};
+
+const LOGOUT_LINES: Readonly<Record<LogoutSupport, string>> = {
+  allowed: "The issuer allows it as a post-logout redirect URI.",
+  unknown: "Allow it as a post-logout redirect URI too. This issuer doesn't show whether you have.",
+  none: "This issuer offers no logout, so people stay signed in there. Your consent page tells them.",
 };
 
 /** Registers `data-provider login`. */
@@ -32,7 +38,6 @@ export function loginCommand(command: Command): void {
     .option("--claim <name>", "the claim that holds a person's reference", "sub")
     .option("--scope <scopes>", "the scopes that release that claim", "openid")
     .option("--url <url>", "your server's public URL (default: the one you joined with)")
-    .option("--logout-redirect", "sign people out at the issuer, which must allow the redirect URI after a logout too")
     .option(
       "--allow-stale-login",
       "accept an open session, if the issuer can't prove a fresh login. Unsafe on shared devices",
@@ -42,7 +47,7 @@ export function loginCommand(command: Command): void {
 
 async function connectLogin(context: Context, issuer: string, options: LoginOptions): Promise<void> {
   const { home, output } = context;
-  const { clientId, clientSecretFile, claim, scope, logoutRedirect, allowStaleLogin } = options;
+  const { clientId, clientSecretFile, claim, scope, allowStaleLogin } = options;
   const settings = readDataProviderSettings(home);
 
   const url = options.url ?? (hasJoined(home) ? readMembership(context).dataProviderUrl : undefined);
@@ -50,17 +55,17 @@ async function connectLogin(context: Context, issuer: string, options: LoginOpti
 
   const redirectUri = `${url.replace(/\/$/, "")}/consent/callback`;
   const clientSecret = clientSecretFile && readTextFile(clientSecretFile, "client secret").trim();
-  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope, logoutRedirect, allowStaleLogin };
-  (await loadDataProvider()).parseDomainConfig({ ...buildDataProviderConfig(context), login });
+  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope, allowStaleLogin };
+  const { parseDomainConfig, checkLogout } = await loadDataProvider();
+  parseDomainConfig({ ...buildDataProviderConfig(context), login });
+  const logout = await checkLogout(login);
 
   const file = writeDataProviderSettings(home, { ...settings, login });
   if (allowStaleLogin)
     output.warn("On a shared device, the next user can now read the last person's record, and agree for them.");
-  output.result({ redirectUri, settings: file }, [
+  output.result({ redirectUri, logout, settings: file }, [
     `Saved in ${file}. At the issuer, allow this redirect URI: ${redirectUri}`,
-    logoutRedirect
-      ? "Allow it as a post-logout redirect URI too."
-      : "People stay signed in there. To sign them out, allow it as a post-logout redirect URI too, and add --logout-redirect.",
+    LOGOUT_LINES[logout],
     ...describeMissingLinks(context, settings),
     "Then restart your server, and try a check about yourself.",
   ]);

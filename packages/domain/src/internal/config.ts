@@ -61,7 +61,7 @@ export type LoginConfig = {
   readonly clientId: string;
   /** Its secret. Omit it for a public client. */
   readonly clientSecret?: string | undefined;
-  /** This server's public URL, followed by `/consent/callback`. */
+  /** This server's public URL, followed by `/consent/callback`. The issuer must allow it after a logout too. */
   readonly redirectUri: string;
   /** The claim that holds a person's reference. People must not be able to change it. */
   readonly claim: string;
@@ -72,11 +72,6 @@ export type LoginConfig = {
    * shared device can then read the last person's record, and agree for them.
    */
   readonly allowStaleLogin?: boolean | undefined;
-  /**
-   * Says that the issuer also allows `redirectUri` as a post-logout redirect URI. People are then signed out there once
-   * they decide. Otherwise the page tells them that they're still signed in.
-   */
-  readonly logoutRedirect?: boolean | undefined;
 };
 
 /** Where a domain provider's agent lives and what it does. */
@@ -260,8 +255,15 @@ const loginSchema = z.strictObject({
     .regex(/(^| )openid( |$)/, "must include openid")
     .default("openid"),
   allowStaleLogin: z.boolean().optional(),
-  logoutRedirect: z.boolean().optional(),
 });
+
+/** Reads a login that 0.6.0 stored, when the logout was a setting. */
+function dropLogoutRedirect(login: unknown): unknown {
+  if (typeof login !== "object" || login === null || !("logoutRedirect" in login)) return login;
+
+  const { logoutRedirect: _, ...rest } = login;
+  return rest;
+}
 
 /** Schema of the agent's configuration. Unknown members are refused. */
 export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObject({
@@ -281,7 +283,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   profile: profileSchema.optional(),
   identifier: line(80).optional(),
   relays: z.strictObject({ urls: z.array(urlSetting).min(1).max(16), market: address }).optional(),
-  login: loginSchema.optional(),
+  login: z.preprocess(dropLogoutRedirect, loginSchema).optional(),
   privacyUrl: secureUrl.optional(),
   contact: z.union([z.email(), secureUrl], "expected an email address or an https:// URL").optional(),
   listen: z.strictObject({ host, port: port.default(7_500) }).default({ host: "127.0.0.1", port: 7_500 }),

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { Cookies } from "../internal/consent/cookies.ts";
 import { createLinks, type Link } from "../internal/consent/links.ts";
-import type { Visit } from "../internal/consent/steps.ts";
+import { createSessions } from "../internal/consent/sessions.ts";
+import type { Visit } from "../internal/consent/visit.ts";
 import type { StoredSubject } from "../internal/storage/subjects.ts";
 import { ConsentSite } from "./consent-site.ts";
 
@@ -28,12 +29,13 @@ export async function openVisit(t: TestContext): Promise<OpenVisit> {
     set: (name, value) => jar.set(name, value),
     clear: (name) => jar.delete(name),
   };
-  const login = { secret, reference: "E1", account: { issuer: "https://login.example", account: "E1" } };
+  const sessions = createSessions(context.clock)(cookies);
+  const login = { reference: "E1", issuer: "https://login.example", account: "E1" };
   return {
     site,
-    visit: { ...context, login: undefined, cookies },
+    visit: { ...context, login: undefined, cookies, sessions },
     link: (await createLinks(context)(secret, "test")) as Link,
     subject: context.subjects.byReference("E1") ?? assert.fail(),
-    signIn: (changes) => cookies.set("login", { ...login, ...changes }),
+    signIn: (changes) => sessions.start({ secret, login, ...changes }),
   };
 }

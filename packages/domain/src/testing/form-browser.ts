@@ -16,6 +16,13 @@ export class FormBrowser {
     return /<h1>(.*?)<\/h1>/.exec(this.html)?.[1]?.replaceAll("&#39;", "'") ?? "";
   }
 
+  /** Another browser with the same page, and with a copy of the cookies whose names match. */
+  copy(names: RegExp = /./): FormBrowser {
+    const copy = Object.assign(new FormBrowser(), { url: this.url, html: this.html });
+    for (const [key, cookie] of this.#cookies) if (names.test(cookie.pair)) copy.#cookies.set(key, cookie);
+    return copy;
+  }
+
   async open(url: string = this.url, headers: Record<string, string> = {}, body?: URLSearchParams): Promise<void> {
     const { pathname } = new URL(url);
     const sent = [...this.#cookies.values()].filter(({ path }) => pathname.startsWith(path));
@@ -33,7 +40,9 @@ export class FormBrowser {
     for (const line of this.response.headers.getSetCookie()) {
       const [pair = ""] = line.split(";");
       const path = /; path=([^;]+)/i.exec(line)?.[1] ?? pathname.slice(0, pathname.lastIndexOf("/"));
-      this.#cookies.set(`${path} ${pair.split("=")[0]}`, { pair, path });
+      const key = `${path} ${pair.split("=")[0]}`;
+      if (pair.endsWith("=")) this.#cookies.delete(key);
+      else this.#cookies.set(key, { pair, path });
     }
 
     const location = this.response.headers.get("location");

@@ -1,36 +1,47 @@
 import { isQuorateError, unixSeconds } from "@quorate/core/internal";
 import type { Request, Response } from "express";
 import type { ConsentContext } from "./context.ts";
-import type { LoginAccount, LoginChecks, Logout } from "./login.ts";
+import type { LoginAccount, LoginChecks } from "./login.ts";
+
+/** How long a session lasts after its latest screen. */
+export const IDLE_LIMIT_S = 120;
 
 /** What a person chose. */
 export type Decision = "agreed" | "declined";
 
+/** One person's visit to one link. Without a login or a code, it only shows what became of their decision. */
+export type Session = {
+  readonly id: string;
+  readonly secret: string;
+  readonly login?: (LoginAccount & { readonly reference: string }) | undefined;
+  readonly code?: string | undefined;
+  readonly decision?: Decision | undefined;
+  /** The ID of the screen that shows it. Undefined between two screens. */
+  readonly view?: string | undefined;
+};
+
 type Contents = {
   /** A sign-in that has begun. */
   readonly attempt: { readonly secret: string; readonly checks: LoginChecks };
-  /** A sign-in, which is valid for one link. One without `account` needn't be fresh, so it doesn't count. */
-  readonly login: { readonly secret: string; readonly reference: string; readonly account?: LoginAccount | undefined };
-  /** The session that a link's sign-in left open at the issuer. */
-  readonly issuer: { readonly secret: string; readonly logout: Logout };
-  /** A browser that has signed out of a link. It opens no record, and only shows what became of its decision. */
-  readonly ending: { readonly secret: string; readonly decision: Decision | undefined };
-  /** A redeemed code, which is valid for one link. */
-  readonly code: { readonly secret: string; readonly code: string };
+  readonly session: Session;
+  /** A screen that is still open. Its script deletes this cookie. */
+  readonly [view: `view-${string}`]: true;
+  /** The session that a link's sign-in left open at the issuer. It has no URL if the issuer offers no logout. */
+  readonly issuer: { readonly secret: string; readonly logoutUrl: string | undefined };
+  /** A logout that has begun, and what follows it. */
+  readonly logout: { readonly secret: string; readonly search: string; readonly isSwitching?: boolean };
   /** The code of a browser that stays signed in, until the person gets another one. */
   readonly device: string;
 };
 
-const LIFETIMES_S: Readonly<Record<keyof Contents, number>> = {
+const LIFETIMES_S: Readonly<Partial<Record<keyof Contents, number>>> = {
   attempt: 1_800,
-  login: 1_800,
   issuer: 86_400,
-  ending: 1_800,
-  code: 1_800,
+  logout: 86_400,
   device: 365 * 86_400,
 };
 
-/** One request's cookies. They're encrypted, so a browser can neither read nor forge them. */
+/** A browser's cookies, with this request's changes. They're encrypted, so it can neither read nor forge them. */
 export type Cookies = {
   get<Name extends keyof Contents>(name: Name): Contents[Name] | undefined;
   set<Name extends keyof Contents>(name: Name, value: Contents[Name]): void;
@@ -42,16 +53,18 @@ export function openCookies({ state, config, clock }: ConsentContext, req: Reque
   const { vault } = state;
   const isSecure =
     req.secure || [config.login?.redirectUri, req.get("origin")].some((url) => url?.startsWith("https:"));
+  const pairs = `${req.get("cookie")}`.matchAll(/(?:^|; )quorate-([\w-]+)=([\w-]+)/g);
+  const texts = new Map(Array.from(pairs, ([, name, text]) => [name, text]));
 
   // Without a Path, a cookie belongs to the page's folder, behind whichever prefix a proxy adds.
   const write = (name: string, text: string, lifetimeS: number): void => {
-    const attributes = `Max-Age=${lifetimeS}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`;
-    res.append("Set-Cookie", `quorate-${name}=${text}; ${attributes}`);
+    const flags = `${name.startsWith("view-") ? "" : "; HttpOnly"}; SameSite=Lax${isSecure ? "; Secure" : ""}`;
+    res.append("Set-Cookie", `quorate-${name}=${text}; Max-Age=${lifetimeS}${flags}`);
   };
 
   return {
     get<Name extends keyof Contents>(name: Name) {
-      const text = req.get("cookie")?.match(`(?:^|; )quorate-${name}=([\\w-]+)`)?.[1];
+      const text = texts.get(name);
       if (text === undefined) return undefined;
 
       try {
@@ -63,9 +76,14 @@ export function openCookies({ state, config, clock }: ConsentContext, req: Reque
       }
     },
     set(name, value) {
-      const sealed = vault.seal(`cookie/${name}`, [value, unixSeconds(clock) + LIFETIMES_S[name]]);
-      write(name, Buffer.from(sealed).toString("base64url"), LIFETIMES_S[name]);
+      const lifetimeS = LIFETIMES_S[name] ?? IDLE_LIMIT_S;
+      const sealed = vault.seal(`cookie/${name}`, [value, unixSeconds(clock) + lifetimeS]);
+      const text = Buffer.from(sealed).toString("base64url");
+      texts.set(name, text);
+      write(name, text, lifetimeS);
     },
-    clear: (name) => write(name, "", 0),
+    clear(name) {
+      if (texts.delete(name)) write(name, "", 0);
+    },
   };
 }

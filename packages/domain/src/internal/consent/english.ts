@@ -27,6 +27,7 @@ export const english: Words = {
     decline: "Decline",
     switchAccount: "Use another account",
     signOut: "Sign out",
+    moreTime: "I need more time",
     retry: "Try again",
     backTo: "Go back to",
   },
@@ -37,6 +38,10 @@ export const english: Words = {
     ownKey:
       "If you enrolled with your own key, you can instead paste this page's address into the Quorate app that you trust. Never type that key here.",
     recordChanged: "Your record has just changed, so nothing was sent. Please look again.",
+    unsent: "Your “I agree” didn't take effect, so nothing was sent.",
+    signedOut: "You're signed out of this page, so that nobody else sees your details.",
+    idleSoon: "Are you still there? We'll sign you out in 30 seconds.",
+    idleLimit: "We'll sign you out after two minutes on this screen.",
     closingIn: "Careful: questions are closing in on your exact number.",
     together: "Anyone with all your answers will know:",
     alsoSent:

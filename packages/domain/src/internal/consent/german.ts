@@ -26,6 +26,7 @@ export const german: Words = {
     decline: "Ablehnen",
     switchAccount: "Konto wechseln",
     signOut: "Abmelden",
+    moreTime: "Ich brauche mehr Zeit",
     retry: "Erneut versuchen",
     backTo: "Zurück zu",
   },
@@ -36,6 +37,10 @@ export const german: Words = {
     ownKey:
       "Mit einem eigenen Schlüssel können Sie stattdessen die Adresse dieser Seite in der Quorate-App Ihres Vertrauens einfügen. Geben Sie den Schlüssel nie hier ein.",
     recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
+    unsent: "Ihr „Ich willige ein“ blieb ohne Wirkung, daher wurde nichts gesendet.",
+    signedOut: "Sie sind von dieser Seite abgemeldet, damit niemand sonst Ihre Daten sieht.",
+    idleSoon: "Sind Sie noch da? Wir melden Sie in 30 Sekunden ab.",
+    idleLimit: "Nach zwei Minuten auf dieser Seite melden wir Sie ab.",
     closingIn: "Vorsicht: Die Fragen grenzen Ihren genauen Wert ein.",
     together: "Wer alle Ihre Antworten kennt, weiß dann:",
     alsoSent:

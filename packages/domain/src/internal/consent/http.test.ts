@@ -8,7 +8,7 @@ import type { DomainConfig } from "../config.ts";
 import { openCookies } from "./cookies.ts";
 import { createMailbox } from "./mailbox.ts";
 
-test("a cookie is valid for half an hour, unchanged and under its own name, and is secure behind TLS", async (t) => {
+test("a cookie is valid for its lifetime, unchanged and under its own name, and is secure behind TLS", async (t) => {
   const { site, visit } = await openVisit(t);
   let written = "";
   const open = (headers: Record<string, string>, secure = false) => {
@@ -18,25 +18,25 @@ test("a cookie is valid for half an hour, unchanged and under its own name, and 
     return openCookies(visit, { secure, get: (name: string) => headers[name] } as never, { append } as never);
   };
 
-  const value = { secret: "link", code: "1" };
+  const value = { id: "1", secret: "link", code: "1" };
   for (const [cookies, isSecure] of [
     [open({}), false],
     [open({}, true), true],
     [open({ origin: "https://pay.example" }), true],
   ] as const) {
-    cookies.set("code", value);
+    cookies.set("session", value);
     assert.equal(written.endsWith("; Secure"), isSecure);
   }
 
-  site.world.clock.advance(1_799_000);
-  assert.deepEqual(open({ cookie: written }).get("code"), value);
-  assert.equal(open({ cookie: written.replace("=", "=AAAA") }).get("code"), undefined);
-  assert.equal(open({ cookie: written.replace("code", "login") }).get("login"), undefined);
+  site.world.clock.advance(119_000);
+  assert.deepEqual(open({ cookie: written }).get("session"), value);
+  assert.equal(open({ cookie: written.replace("=", "=AAAA") }).get("session"), undefined);
+  assert.equal(open({ cookie: written.replace("session", "issuer") }).get("issuer"), undefined);
   site.world.clock.advance(1_000);
-  assert.equal(open({ cookie: written }).get("code"), undefined);
+  assert.equal(open({ cookie: written }).get("session"), undefined);
 
   t.mock.method(visit.state.vault, "open", () => assert.fail("a bug"));
-  assert.throws(() => open({ cookie: written }).get("code"), /a bug/);
+  assert.throws(() => open({ cookie: written }).get("session"), /a bug/);
 });
 
 test("reads and writes have their own quotas, and only an unexpected failure is logged", async (t) => {
@@ -55,7 +55,7 @@ test("reads and writes have their own quotas, and only an unexpected failure is 
   assert.equal(await request(), 503);
   site.hasRelays = true;
   assert.equal(await request({ headers: { "sec-fetch-site": "cross-site" } }), 200);
-  assert.deepEqual([await request(decline), await request(decline), await request(decline)], [200, 303, 429]);
+  assert.deepEqual([await request(decline), await request(decline), await request(decline)], [200, 200, 429]);
   assert.deepEqual([await request(), await request({}, new URL("callback", url).href)], [200, 200]);
   assert.deepEqual([await request(), await request({ method: "HEAD" }), warn.mock.callCount()], [429, 429, 1]);
 });

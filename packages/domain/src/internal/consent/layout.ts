@@ -1,4 +1,6 @@
 import { hash } from "node:crypto";
+import { IDLE_LIMIT_S } from "./cookies.ts";
+import { CODE_SCRIPT, SESSION_SCRIPT } from "./scripts.ts";
 
 /** Markup that is safe to send. */
 export type Html = { readonly markup: string };
@@ -43,29 +45,53 @@ input { width: 100%; margin-top: 4px; border: 1px solid var(--line) }
 [type=checkbox] { width: 24px; min-height: 24px; margin: 0 8px 0 0; vertical-align: middle }
 button, a { flex: auto; background: none; color: var(--accent); text-align: center; text-decoration: none; cursor: pointer }
 form > :first-child { width: 100%; background: var(--accent); color: var(--ground); font-weight: 600 }
+footer .alert { margin-bottom: 8px }
+.alert a { display: block; margin-top: 8px; border: 1px solid; font-size: 1rem; font-weight: 600 }
 progress { width: 100%; accent-color: var(--accent) }
 `;
 
+const toSource = (text: string): string => `'sha256-${hash("sha256", text, "base64")}'`;
+
 /** Allows the style sheet in the Content Security Policy. */
-export const STYLE_HASH: string = `sha256-${hash("sha256", STYLE, "base64")}`;
+export const STYLE_SOURCE: string = toSource(STYLE);
+
+/** Allows the scripts there. */
+export const SCRIPT_SOURCES: string = [SESSION_SCRIPT, CODE_SCRIPT].map(toSource).join(" ");
+
+/** Goes on the screen that asks for a code. */
+export const CODE_GUARD: Html = html`<script>${{ markup: CODE_SCRIPT }}</script>`;
 
 /** A screen's parts. The first action is the main one, and all of them stay in view. */
 export type Content = { readonly title: string; readonly body: Html; readonly actions: readonly Part[] };
 
 /** What stands around every screen. */
-type Frame = { readonly provider: string; readonly language: string; readonly session: Part; readonly links: Part };
+type Frame = {
+  readonly provider: string;
+  readonly language: string;
+  /** The screen's ID, if it belongs to a session. */
+  readonly view: string | undefined;
+  readonly signedInAs: Part;
+  readonly idleWarning: Part;
+  readonly links: Part;
+};
 
 /** Writes a whole page. Its window title is the same on every screen, since browsers keep it in their history. */
-export function renderPage({ provider, language, session, links }: Frame, { title, body, actions }: Content): string {
+export function renderPage(frame: Frame, { title, body, actions }: Content): string {
+  const { provider, language, view, signedInAs, idleWarning, links } = frame;
+  const guard =
+    view &&
+    html`<script data-view="${view}">${{ markup: SESSION_SCRIPT }}</script>
+<noscript><meta http-equiv="refresh" content="${`${IDLE_LIMIT_S}`}; url=?left=${view}"></noscript>`;
+
   return html`<!doctype html>
 <html lang="${language}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${provider}</title>
 <link rel="icon" href="data:,">
-<style>${{ markup: STYLE }}</style>
-<header><b>${provider}</b>${session}</header>
+<style>${{ markup: STYLE }}</style>${guard}
+<header><b>${provider}</b>${signedInAs}</header>
 <main><h1>${title}</h1>${body}</main>
-<footer><form id="form" method="post">${actions}</form>${links}</footer>
+<footer>${idleWarning}<form id="form" method="post">${actions}</form>${links}</footer>
 </html>`.markup;
 }

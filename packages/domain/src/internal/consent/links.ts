@@ -25,12 +25,17 @@ export type Link = Invitation & {
   readonly matches: Map<bigint, Promise<Match>>;
   /** When each code was redeemed on this link, in Unix seconds. */
   readonly redeemed: Map<string, number>;
+  /** In Unix seconds. */
+  declinedAt?: number;
 };
 
 /** `refused` if the provider doesn't answer its asker. Undefined if it's unknown, invalid or past its deadline. */
 type Lookup = Link | "refused" | undefined;
 
 type Match = "exact" | "respelled" | "other";
+
+/** A browser drops the first response to a form that's submitted twice, and so its cookie. */
+export const DOUBLE_TAP_S = 10;
 
 const MAX_CACHED_LINKS = 1_000;
 

@@ -6,6 +6,9 @@ export const LOGIN_PROBLEMS = ["setup", "stale", "slow", "other"] as const;
 
 export type LoginProblem = (typeof LOGIN_PROBLEMS)[number];
 
+/** Why a code wasn't accepted. */
+export type CodeProblem = "codeMalformed" | "codeUnknown" | "codeNoIdentity" | "codeOtherPerson";
+
 /** A sign-in that the issuer would allow, but this server doesn't. */
 export class LoginRefused extends Error {
   readonly kind: LoginProblem;

@@ -5,7 +5,7 @@ import { unixSeconds } from "@quorate/core/internal";
 import { fakeClock } from "@quorate/testkit";
 import { Configuration, type CustomFetchOptions } from "openid-client";
 import type { LoginConfig } from "../config.ts";
-import { buildLogout, classifyLoginError, createLogin, createSyncingFetch, readReference } from "./login.ts";
+import { buildLogoutUrl, classifyLoginError, createLogin, createSyncingFetch, readReference } from "./login.ts";
 
 const issuer = "https://login.example";
 const CLIENT = {
@@ -138,7 +138,7 @@ test("only a token response tells the issuer's time", async (t) => {
 
 test("a logout URL has the ID token only if it then fits in 1,800 characters", () => {
   const client = new Configuration({ issuer, end_session_endpoint: issuer }, "page");
-  const build = (length: number) => `${buildLogout(client, CLIENT, "x".repeat(length)).url}`;
+  const build = (length: number) => `${buildLogoutUrl(client, CLIENT, "x".repeat(length))}`;
   const room = 1_800 - build(1).length + 1;
   assert.deepEqual([build(room).length, build(room + 1).includes("id_token_hint")], [1_800, false]);
 });

@@ -16,14 +16,6 @@ export type LoginChecks = {
 /** Who logged in: the ID token's `iss` and `sub`. */
 export type LoginAccount = { readonly issuer: string; readonly account: string };
 
-/** How a session ends at the issuer, through RP-initiated logout. */
-export type Logout = {
-  /** Undefined if the issuer doesn't offer it. */
-  readonly url: string | undefined;
-  /** Whether the issuer then sends the browser back to the callback. */
-  readonly returns: boolean;
-};
-
 /** The data provider's own login, through OpenID Connect's authorization code flow with PKCE. */
 export type Login = {
   /** @param isSwitching Asks for a new login even at an issuer that has refused to. */
@@ -31,12 +23,13 @@ export type Login = {
   /**
    * Redeems the callback's query string, and returns the person's reference.
    *
-   * @param onLogin Also called for a login that's then refused, since its session is open at the issuer.
+   * @param onLogin Also called for a login that's then refused, since its session is open at the issuer. The URL
+   *   ends that session, if the issuer offers RP-initiated logout.
    */
   finish(
     search: string,
     checks: LoginChecks,
-    onLogin?: (account: LoginAccount, logout: Logout) => void,
+    onLogin?: (account: LoginAccount, logoutUrl: string | undefined) => void,
   ): Promise<string>;
 };
 
@@ -45,7 +38,8 @@ type Clients = readonly [oidc.Configuration, ...oidc.Configuration[]];
 
 type Tokens = Awaited<ReturnType<typeof oidc.authorizationCodeGrant>>;
 
-const TIMEOUT_S = 15;
+/** For each request to the issuer. */
+export const TIMEOUT_S = 15;
 
 /**
  * `prompt=login` asks for the fresh login, and any `max_age` obliges the issuer to send `auth_time`. Glewlwyd refuses 0,
@@ -108,7 +102,7 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
       // Expecting a nonce requires an ID token.
       const idToken = tokens.claims() as oidc.IDToken;
       const [client] = clients;
-      onLogin?.({ issuer: idToken.iss, account: idToken.sub }, buildLogout(client, config, tokens.id_token as string));
+      onLogin?.({ issuer: idToken.iss, account: idToken.sub }, buildLogoutUrl(client, config, tokens.id_token));
       if (!allowStaleLogin) freshness.accept(idToken, checks.startedAt);
 
       const claims = claim in idToken ? idToken : await oidc.fetchUserInfo(client, tokens.access_token, idToken.sub);
@@ -126,7 +120,9 @@ export function createSyncingFetch(onDate: (date: string | null) => void): oidc.
   };
 }
 
-async function discover({ issuer, clientId, clientSecret }: LoginConfig, send: oidc.CustomFetch): Promise<Clients> {
+/** Reads the issuer's metadata. */
+export async function discover(config: LoginConfig, send = fetch as oidc.CustomFetch): Promise<Clients> {
+  const { issuer, clientId, clientSecret } = config;
   // The configuration allows HTTP only on loopback.
   const execute = issuer.startsWith("http:") ? [oidc.allowInsecureRequests] : [];
   const options = { execute, timeout: TIMEOUT_S, [oidc.customFetch]: send };
@@ -155,21 +151,20 @@ function sendUnescaped(clientId: string, clientSecret: string): oidc.ClientAuth 
   return (_server, _client, _body, headers) => headers.set("authorization", `Basic ${credentials}`);
 }
 
-/** How to end the session that an ID token stands for. */
-export function buildLogout(client: oidc.Configuration, config: LoginConfig, idToken: string): Logout {
-  const { redirectUri, logoutRedirect = false } = config;
+/** The URL that ends an ID token's session, and leads back to the callback. Undefined if the issuer offers none. */
+export function buildLogoutUrl(client: oidc.Configuration, config: LoginConfig, idToken?: string): string | undefined {
   // An endpoint that the library refuses mustn't stop the sign-in.
   const endpoint = URL.parse(client.serverMetadata().end_session_endpoint ?? "");
   const isUsable = endpoint !== null && ["https:", new URL(config.issuer).protocol].includes(endpoint.protocol);
-  if (!isUsable) return { url: undefined, returns: false };
+  if (!isUsable) return undefined;
 
-  // Given a URI that isn't registered, an issuer shows an error and keeps the session.
-  const parameters = new URLSearchParams(logoutRedirect ? [["post_logout_redirect_uri", redirectUri]] : []);
+  const parameters = new URLSearchParams([["post_logout_redirect_uri", config.redirectUri]]);
   const withoutHint = oidc.buildEndSessionUrl(client, parameters).href;
+  if (idToken === undefined) return withoutHint;
+
   parameters.set("id_token_hint", idToken);
   const withHint = oidc.buildEndSessionUrl(client, parameters).href;
-
-  return { url: withHint.length <= MAX_LOGOUT_URL_LENGTH ? withHint : withoutHint, returns: logoutRedirect };
+  return withHint.length <= MAX_LOGOUT_URL_LENGTH ? withHint : withoutHint;
 }
 
 export function classifyLoginError(error: unknown): LoginProblem {

@@ -49,8 +49,10 @@ describe("the consent page", () => {
     await sendAgreements(site.world.domain.consent ?? assert.fail());
     assert.deepEqual([browser.title, browser.response.headers.has("refresh")], ["Sending your consent", true]);
 
-    site.world.clock.advance(601_000);
-    await browser.open();
+    for (let waitedS = 0; waitedS <= 600; waitedS += 100) {
+      site.world.clock.advance(100_000);
+      await browser.open();
+    }
     assert.deepEqual([browser.title, browser.response.headers.has("refresh")], ["Your consent isn't sent yet", false]);
 
     await site.world.restart();
@@ -190,7 +192,7 @@ describe("the consent page", () => {
     );
   });
 
-  it("takes a code once, and remembers a browser on request, until the person gets another", async (t) => {
+  it("takes a code once, and remembers a browser on request, until another code or person comes", async (t) => {
     const site = await ConsentSite.start(t);
     const [check, code] = [await site.invite(), site.createCode()];
     assert.match((await site.signIn(check, "123")).html, /16 letters/);
@@ -206,10 +208,16 @@ describe("the consent page", () => {
     site.world.clock.advance(10_000);
     assert.match((await site.signIn(check, code)).html, /it was used/);
 
-    await browser.open((await site.invite({ named: friend })).url);
-    assert.equal(browser.title, "This question doesn't match your account");
+    site.world.clock.advance(600_000);
     await browser.open((await site.invite()).url);
     assert.equal(browser.title, REVIEW);
+    assert.match(browser.html, /Sign out/);
+
+    const tablet = browser.copy();
+    await tablet.open((await site.invite({ named: friend })).url);
+    assert.doesNotMatch(tablet.html, /Ada/);
+    await tablet.open(browser.url);
+    assert.equal(tablet.title, "Enter your code");
 
     site.createCode();
     await browser.open();

@@ -4,18 +4,21 @@ import { createRateLimiter, createSourceResolver, readBody } from "@quorate/serv
 import { type DomainErrorCode, domainError, domainErrors } from "@quorate/wire/internal";
 import { type Request, type Response, Router } from "express";
 import type { ConsentContext } from "./context.ts";
-import { type Cookies, openCookies } from "./cookies.ts";
+import { openCookies } from "./cookies.ts";
 import { english } from "./english.ts";
 import { german } from "./german.ts";
-import { STYLE_HASH } from "./layout.ts";
+import { SCRIPT_SOURCES, STYLE_SOURCE } from "./layout.ts";
 import { createLinks } from "./links.ts";
 import { createLogin } from "./login.ts";
 import { renderScreen, type Screen } from "./screens.ts";
-import { findLogout, finishLogin, type Step, showLink, submitForm, submitSignOut } from "./steps.ts";
+import { createSessions } from "./sessions.ts";
+import { catchUpLogout, findIssuerSession, submitSignOut } from "./sign-out.ts";
+import { finishLogin, showLink, submitForm } from "./steps.ts";
+import type { Step, Visit } from "./visit.ts";
 
 const HEADERS = {
   // There's no form-action, because browsers apply it to the redirects of the login and the asker's site too.
-  "Content-Security-Policy": `default-src 'none'; style-src '${STYLE_HASH}'; img-src data:; base-uri 'none'; frame-ancestors 'none'`,
+  "Content-Security-Policy": `default-src 'none'; script-src ${SCRIPT_SOURCES}; style-src ${STYLE_SOURCE}; img-src data:; base-uri 'none'; frame-ancestors 'none'`,
   "X-Frame-Options": "DENY",
   "Cross-Origin-Opener-Policy": "same-origin",
   "Cross-Origin-Resource-Policy": "same-origin",
@@ -32,27 +35,31 @@ export function createConsentPage(context: ConsentContext): Router {
   const { config, logger } = context;
   const login = config.login && createLogin(config.login, context.clock);
   const findLink = createLinks(context);
+  const openSessions = createSessions(context.clock);
   const getSource = createSourceResolver(randomBytes(32));
   const reads = createRateLimiter(config.limits.readsPerMinute);
   const writes = createRateLimiter(config.limits.writesPerMinute);
 
-  const takeStep = async (req: Request, res: Response, cookies: Cookies): Promise<Step> => {
+  const takeStep = async (req: Request, res: Response, visit: Visit, url: URL): Promise<Step> => {
     const isPost = req.method === "POST";
     const source = getSource(req);
     if (!(isPost ? writes : reads).spend(source)) throw domainError("RATE_LIMITED", "Too many requests.");
     if (!isOwnNavigation(req)) throw domainError("CANNOT_ANSWER", "Another page made this request.");
 
-    const visit = { ...context, login, cookies };
-    const query = new URL(req.url, "http://localhost").searchParams;
-    if (req.params.secret === "callback") return await finishLogin(visit, query);
+    const [secret, query] = [`${req.params.secret}`, url.searchParams];
+    if (secret === "callback") return await finishLogin(visit, query);
 
     const form = isPost ? new URLSearchParams(`${await readBody(req, res, FORM)}`) : undefined;
-    if (form?.get("action") === "signOut") return submitSignOut(visit, `${req.params.secret}`);
+    if (form?.get("action") === "signOut") return submitSignOut(visit, secret);
+    if (visit.sessions.find()?.view === query.get("left")) visit.sessions.end();
 
-    const link = await findLink(`${req.params.secret}`, source);
-    if (link === undefined) return { kind: "ended" };
-    if (link === "refused") return { kind: link };
-    return await (form === undefined ? showLink(visit, link, query) : submitForm(visit, link, form));
+    const link = await findLink(secret, source);
+    if (typeof link === "object" && form !== undefined) return await submitForm(visit, link, form);
+
+    const notice = form?.get("action") === "agree" || query.has("unsent") ? "unsent" : undefined;
+    const step: Step =
+      typeof link === "object" ? await showLink(visit, link, query) : { kind: link ?? "ended", notice };
+    return step.kind === "redirect" || isPost ? step : (catchUpLogout(visit, secret, url.search) ?? step);
   };
 
   const toFailure = (error: unknown, res: Response): Screen => {
@@ -65,15 +72,22 @@ export function createConsentPage(context: ConsentContext): Router {
   const handle = async (req: Request, res: Response): Promise<void> => {
     res.set(HEADERS);
     const cookies = openCookies(context, req, res);
-    const step = await takeStep(req, res, cookies).catch((error: unknown) => toFailure(error, res));
+    const visit = { ...context, login, cookies, sessions: openSessions(cookies) };
+    const url = new URL(req.url, "http://localhost");
+    const step = await takeStep(req, res, visit, url).catch((error: unknown) => toFailure(error, res));
     if (step.kind === "redirect") return res.redirect(303, step.url);
 
     if (step.kind === "ended" && step.link === undefined) res.status(404);
     if (step.kind === "refused") res.status(403);
     if (step.kind === "sending") res.set("Refresh", `${REFRESH_S}`);
+
+    const secret = `${req.params.secret}`;
+    const keepsSession = isOwnNavigation(req) && step.notice !== "signedOut";
+    const view = keepsSession ? visit.sessions.show(secret) : undefined;
     const words = req.acceptsLanguages("en", "de") === "de" ? german : english;
-    const logout = findLogout(cookies, `${req.params.secret}`);
-    res.type("html").send(renderScreen(step, { ...config, words, logout }));
+    res
+      .type("html")
+      .send(renderScreen(step, { ...config, words, view, issuerSession: findIssuerSession(visit, secret) }));
   };
 
   // An asker's web app may test whether its link opens. That reads no cookie, and shows nothing about the person.

@@ -1,24 +1,20 @@
 import { valuesOf } from "@quorate/proofs/internal";
 import type { DomainConfig } from "../config.ts";
 import { formatIntervals, formatName, formatStatement, formatValue } from "./format.ts";
-import { type Content, type Html, html, renderPage } from "./layout.ts";
+import { CODE_GUARD, type Content, type Html, html, renderPage } from "./layout.ts";
 import type { Link } from "./links.ts";
-import type { Logout } from "./login.ts";
-import type { LoginProblem } from "./login-problems.ts";
+import type { CodeProblem, LoginProblem } from "./login-problems.ts";
 import type { Obstacle, Review } from "./review.ts";
-import type { CodeProblem } from "./sign-in.ts";
 import type { Ending, Words } from "./words.ts";
 
+/** What has just happened. An `unsent` "I agree" didn't take effect. */
+export type Notice = "signedOut" | "unsent" | "recordChanged";
+
 /** What the consent page shows. */
-export type Screen = { readonly signedInAs?: string } & (
-  | {
-      readonly kind: "start";
-      readonly link: Link;
-      readonly problem: LoginProblem | undefined;
-      readonly hasChanged: boolean;
-    }
+export type Screen = { readonly signedInAs?: string; readonly notice?: Notice | undefined } & (
+  | { readonly kind: "start"; readonly link: Link; readonly problem: LoginProblem | undefined }
   | { readonly kind: "code"; readonly link: Link; readonly problem?: CodeProblem }
-  | { readonly kind: "review"; readonly link: Link; readonly review: Review; readonly hasChanged: boolean }
+  | { readonly kind: "review"; readonly link: Link; readonly review: Review }
   | { readonly kind: "obstacle"; readonly link: Link; readonly obstacle: Obstacle }
   | { readonly kind: Ending; readonly link?: Link }
 );
@@ -26,15 +22,35 @@ export type Screen = { readonly signedInAs?: string } & (
 type Site = Pick<DomainConfig, "name" | "identifier" | "login" | "privacyUrl" | "contact"> & {
   readonly words: Words;
   /** Set while the person is signed in at the issuer. */
-  readonly logout: Logout | undefined;
+  readonly issuerSession: { readonly canEnd: boolean } | undefined;
+  /** The screen's ID, if it belongs to a session. */
+  readonly view: string | undefined;
 };
 type ScreenOfKind<Kind> = Extract<Screen, { readonly kind: Kind }>;
 
 /** Writes a screen as a whole page. */
 export function renderScreen(screen: Screen, site: Site): string {
-  const { name: provider, words } = site;
-  const session = screen.signedInAs && html`<small>${words.labels.signedInAs} <bdi>${screen.signedInAs}</bdi></small>`;
-  return renderPage({ provider, language: words.locale, session, links: showLinks(site) }, getContent(screen, site));
+  const { name: provider, words, view } = site;
+  const { signedInAs, notice } = screen;
+  const frame = {
+    provider,
+    language: words.locale,
+    view,
+    signedInAs: signedInAs && html`<small>${words.labels.signedInAs} <bdi>${signedInAs}</bdi></small>`,
+    idleWarning: view && showIdleWarning(words),
+    links: showLinks(site),
+  };
+
+  const content = addSignOut(getContent(screen, site), screen, site);
+  const body = html`${notice && showAlert(words.sentences[notice])}${content.body}`;
+  return renderPage(frame, { ...content, body });
+}
+
+/** Its link loads the screen again, which renews the session. */
+function showIdleWarning({ labels, sentences }: Words): Html {
+  const more = html`<a href="">${labels.moreTime}</a>`;
+  return html`<p id="idle" class="alert" role="alert" hidden>${sentences.idleSoon} ${more}</p>
+    <noscript><p class="alert">${sentences.idleLimit} ${more}</p></noscript>`;
 }
 
 function showLinks({ privacyUrl, contact, words: { labels } }: Site): Html | undefined {
@@ -49,23 +65,23 @@ function showLinks({ privacyUrl, contact, words: { labels } }: Site): Html | und
 function getContent(screen: Screen, site: Site): Content {
   switch (screen.kind) {
     case "start":
-      return addSignOut(showStart(screen, site), site, "last");
+      return showStart(screen, site);
     case "code":
       return showCode(screen, site);
     case "review":
       return showReview(screen, site);
     case "obstacle":
-      return addSignOut(showObstacle(screen, site), site, "last");
+      return showObstacle(screen, site);
     default:
-      return addSignOut(showEnding(screen.kind, screen.link, site), site, screen.kind === "failed" ? "last" : "first");
+      return showEnding(screen.kind, screen.link, site);
   }
 }
 
-function showStart({ link, problem, hasChanged }: ScreenOfKind<"start">, { words }: Site): Content {
+function showStart({ link, problem }: ScreenOfKind<"start">, { words }: Site): Content {
   const { labels, sentences } = words;
   return {
     title: labels.startTitle,
-    body: html`${problem && showAlert(words.loginProblems[problem])}${hasChanged && showAlert(sentences.recordChanged)}
+    body: html`${problem && showAlert(words.loginProblems[problem])}
       ${showQuestion(link, words)}
       <p>${sentences.seeFirst}</p>
       <small>${sentences.checkAddress}</small>`,
@@ -83,11 +99,11 @@ function showCode({ link, problem }: ScreenOfKind<"code">, { words, login }: Sit
     title: labels.codeTitle,
     body: html`${problem === undefined ? showQuestion(link, words) : showAlert(words.codeProblems[problem])}
       <label>${labels.code}
-        <input form="form" name="code" maxlength="64" autocomplete="one-time-code" autocapitalize="characters" spellcheck="false">
+        <input form="form" name="code" maxlength="64" autocomplete="off" autocapitalize="characters" spellcheck="false">
       </label>
       <label><input form="form" type="checkbox" name="remember">${labels.remember}</label>
       <small>${sentences.seeFirst} ${sentences.getCode}</small>
-      <small>${sentences.ownKey}</small>`,
+      <small>${sentences.ownKey}</small>${CODE_GUARD}`,
     actions: [
       showButton("code", labels.next),
       showButton("decline", labels.decline),
@@ -96,8 +112,7 @@ function showCode({ link, problem }: ScreenOfKind<"code">, { words, login }: Sit
   };
 }
 
-function showReview({ link, review, hasChanged }: ScreenOfKind<"review">, site: Site): Content {
-  const { words } = site;
+function showReview({ link, review }: ScreenOfKind<"review">, { words }: Site): Content {
   const { labels, sentences } = words;
   const { record, answer, token, sentPapers } = review;
   const sentName = sentPapers && html`<dt>${labels.sentName}</dt><dd><bdi>${sentPapers.name}</bdi></dd>`;
@@ -110,12 +125,12 @@ function showReview({ link, review, hasChanged }: ScreenOfKind<"review">, site: 
 
   return {
     title: answer ? labels.shareYes : labels.shareNo,
-    body: html`${hasChanged && showAlert(sentences.recordChanged)}${showWarning(review, words)}
+    body: html`${showWarning(review, words)}
       ${showQuestion(link, words, sentName)}
       <dl><dt>${labels.record}</dt>${values}</dl>
       <small>${sentences.alsoSent} ${sentences.forever}</small>
       <input form="form" type="hidden" name="token" value="${token}">`,
-    actions: [showButton("agree", labels.agree), showButton("decline", labels.decline), showSwitch(site)],
+    actions: [showButton("agree", labels.agree), showButton("decline", labels.decline)],
   };
 }
 
@@ -135,12 +150,12 @@ function showObstacle({ obstacle }: ScreenOfKind<"obstacle">, site: Site): Conte
     identifier &&
     html`<dl><dt>${words.labels.identifier}</dt><dd>${formatName({ name: identifier }, words)}</dd></dl>`;
 
-  const actions = [showButton("decline", words.labels.decline), showSwitch(site)];
+  const actions = [showButton("decline", words.labels.decline)];
   const mayBeWrongLogin = site.login !== undefined && ["otherPerson", "unknownLogin"].includes(obstacle);
   return {
     title,
     body: html`<p>${advice}</p>${needed}<small>${words.sentences.noReason}</small>`,
-    actions: mayBeWrongLogin ? actions.toReversed() : actions,
+    actions: mayBeWrongLogin ? [showButton("switch", words.labels.switchAccount), actions] : actions,
   };
 }
 
@@ -151,24 +166,23 @@ function showEnding(ending: Ending, link: Link | undefined, { words }: Site): Co
     return { title, body: html`<progress aria-label="${title}"></progress>${body}`, actions: [] };
   if (ending === "failed") return { title, body, actions: [html`<a href="?">${words.labels.retry}</a>`] };
 
-  const back = link?.returnUrl;
+  // Whoever sees `ended` may be the device's next user, and the asker's site may show them its decision.
+  const back = ending === "ended" ? undefined : link?.returnUrl;
   return { title, body, actions: [back && html`<a href="${back}">${words.labels.backTo} ${new URL(back).host}</a>`] };
 }
 
-/** Warns on a screen that may be the person's last. */
-function addSignOut(content: Content, { logout, words }: Site, position: "first" | "last"): Content {
-  if (logout === undefined) return content;
-
+/** Offers "Sign out" while any session is open, and warns once only the issuer's is left. */
+function addSignOut(content: Content, { kind, signedInAs }: Screen, { issuerSession, view, words }: Site): Content {
   const { labels, sentences } = words;
-  const advice = logout.url === undefined ? sentences.signOutElsewhere : sentences.signOutHere;
-  const body = html`${content.body}${showAlert(`${sentences.stillSignedIn} ${advice}`)}`;
-  if (logout.url === undefined) return { ...content, body };
+  const button = showButton("signOut", labels.signOut);
+  const canSignOut = signedInAs !== undefined || view !== undefined || issuerSession?.canEnd === true;
+  const actions = [content.actions, canSignOut && button];
+  if (signedInAs !== undefined || issuerSession === undefined) return { ...content, actions };
 
-  // If the issuer doesn't lead back, this tab keeps the way to the asker.
-  const target = logout.returns ? "_self" : "_blank";
-  const button = html`<button name="action" value="signOut" formtarget="${target}">${labels.signOut}</button>`;
-  const actions = position === "first" ? [button, content.actions] : [content.actions, button];
-  return { ...content, body, actions };
+  const advice = issuerSession.canEnd ? sentences.signOutHere : sentences.signOutElsewhere;
+  const body = html`${content.body}${showAlert(`${sentences.stillSignedIn} ${advice}`)}`;
+  const isLastScreen = ["sent", "declined", "delayed"].includes(kind);
+  return { ...content, body, actions: isLastScreen && issuerSession.canEnd ? actions.toReversed() : actions };
 }
 
 function showQuestion({ request, returnUrl }: Link, words: Words, more?: Html): Html {
@@ -178,10 +192,6 @@ function showQuestion({ request, returnUrl }: Link, words: Words, more?: Html): 
     <dt>${labels.question}</dt><dd><b>${formatStatement(request.statement, words)}</b></dd>
     <dt>${labels.asker}</dt><dd><bdi>${request.askerName ?? labels.unnamed}</bdi>${site}</dd>${more}
   </dl>`;
-}
-
-function showSwitch({ login, words }: Site): Html {
-  return showButton("switch", login === undefined ? words.labels.signOut : words.labels.switchAccount);
 }
 
 function showButton(action: string, label: string): Html {

@@ -7,19 +7,17 @@ import { FormBrowser } from "../../testing/form-browser.ts";
 const REVIEW = "May we tell them yes?";
 const STILL_SIGNED_IN = /still signed in/;
 
-type Setup = Pick<CertifiedIssuerOptions, "allowsLogoutRedirect" | "offersLogout" | "paddingBytes"> & {
-  readonly logoutRedirect?: boolean;
-};
+type Setup = Pick<CertifiedIssuerOptions, "allowsLogoutRedirect" | "offersLogout" | "paddingBytes">;
 
 /** A lender's link on a tablet, and a data provider with a real issuer. */
-async function openLink(t: TestContext, { logoutRedirect, ...options }: Setup) {
+async function openLink(t: TestContext, options: Setup = {}) {
   const getCallback = (): string => new URL("callback", check.url).href;
   const server = await startCertifiedIssuer({ ...options, getCallback });
   t.after(() => server[Symbol.asyncDispose]());
 
   const { issuer, clientSecret, portalUrl } = server;
   const login = { issuer, clientId: "quorate", clientSecret, redirectUri: "http://127.0.0.1/consent/callback" };
-  const site = await ConsentSite.start(t, { login: { ...login, logoutRedirect } });
+  const site = await ConsentSite.start(t, { login });
   const check = await site.invite();
   // The page's port is only known now.
   Object.assign(site.world.domain.consent?.config.login ?? assert.fail(), { redirectUri: getCallback() });
@@ -46,7 +44,7 @@ async function openLink(t: TestContext, { logoutRedirect, ...options }: Setup) {
 }
 
 test("agreeing signs the person out before the consent is sent, and still leads back to the lender", async (t) => {
-  const { site, check, tablet, returnUrl, logIn, opensPayslips } = await openLink(t, { logoutRedirect: true });
+  const { site, check, tablet, returnUrl, logIn, opensPayslips } = await openLink(t);
   await logIn();
   await tablet.submit({ action: "agree" });
   assert.match(tablet.url, /id_token_hint=/);
@@ -62,33 +60,17 @@ test("agreeing signs the person out before the consent is sent, and still leads 
 });
 
 test("declining at an obstacle signs the person out, even if the ID token is too large for a cookie", async (t) => {
-  const setup = { logoutRedirect: true, paddingBytes: 9_000 };
+  const setup = { paddingBytes: 9_000 };
   const { check, tablet, returnUrl, logIn, opensPayslips } = await openLink(t, setup);
   await logIn("nobody");
-  assert.match(tablet.html, /no records for this account.*still signed in/s);
+  assert.match(tablet.html, /no records for this account/);
   await tablet.submit({ action: "decline" });
   await tablet.submit({ logout: "yes" });
   assert.deepEqual([tablet.url, check.replies, await opensPayslips()], [returnUrl, ["declined"], false]);
 });
 
-test("without a post-logout redirect URI, the page offers to sign out and keeps the way back", async (t) => {
-  const { site, tablet, returnUrl, logIn, opensPayslips } = await openLink(t, { allowsLogoutRedirect: false });
-  await logIn();
-  await tablet.submit({ action: "agree" });
-  assert.match(tablet.html, /Sending your consent.*still signed in/s);
-
-  await site.deliver();
-  await tablet.open();
-  assert.match(tablet.html, /was sent.*still signed in.*formtarget="_blank"/s);
-  assert.ok(tablet.html.includes(`href="${returnUrl}"`));
-
-  await tablet.submit({ action: "signOut" });
-  await tablet.submit({ logout: "yes" });
-  assert.deepEqual([tablet.title, await opensPayslips()], ["Signed out", false]);
-});
-
 test("if the issuer has no logout, the page says that the person is still signed in", async (t) => {
-  const setup = { logoutRedirect: true, offersLogout: false };
+  const setup = { offersLogout: false };
   const { tablet, returnUrl, logIn, opensPayslips } = await openLink(t, setup);
   await logIn();
   await tablet.submit({ action: "decline" });
@@ -97,7 +79,7 @@ test("if the issuer has no logout, the page says that the person is still signed
 });
 
 test("a logout that fails costs neither the consent nor the way back", async (t) => {
-  const setup = { logoutRedirect: true, allowsLogoutRedirect: false };
+  const setup = { allowsLogoutRedirect: false };
   const { site, check, tablet, returnUrl, logIn } = await openLink(t, setup);
   await logIn();
   await tablet.submit({ action: "agree" });
@@ -109,17 +91,41 @@ test("a logout that fails costs neither the consent nor the way back", async (t)
   assert.deepEqual([tablet.html.includes(`href="${returnUrl}"`), check.replies.length], [true, 1]);
 });
 
-test("someone whose login or link has expired can still sign out", async (t) => {
-  const { site, tablet, logIn, opensPayslips } = await openLink(t, { logoutRedirect: true });
+test("every way to end a session leads through the issuer's logout, and then on", async (t) => {
+  const { site, check, tablet, logIn, opensPayslips } = await openLink(t);
+  const next = await site.invite();
+  const agreeLate = async (): Promise<void> => {
+    site.world.clock.advance(120_000);
+    await tablet.submit({ action: "agree" });
+  };
+
+  for (const [employee, end, page] of [
+    ["E2", () => tablet.submit({ action: "signOut" }), /asking about you.*signed out of this page/s],
+    ["E3", () => tablet.open(next.url), /asking about you/],
+    ["E4", () => tablet.submit({ action: "switch" }), /<h1>Log in/],
+    ["E1", agreeLate, /asking about you.*take effect/s],
+  ] as const) {
+    await tablet.open(check.url);
+    await logIn(employee);
+    assert.match(tablet.html, /Signed in as/);
+    await end();
+    await tablet.submit({ logout: "yes" });
+
+    assert.match(tablet.html, page);
+    assert.doesNotMatch(tablet.html, STILL_SIGNED_IN);
+    assert.equal(await opensPayslips(), false);
+  }
+});
+
+test("someone who skips the issuer's logout can still sign out after their link has expired", async (t) => {
+  const { site, check, tablet, logIn, opensPayslips } = await openLink(t);
   await logIn();
-  site.world.clock.advance(1_800_000);
-  await tablet.submit({ action: "agree" });
-  assert.match(tablet.html, /asking about you.*still signed in/s);
-
-  site.world.clock.advance(86_400_000 - 1_801_000);
+  site.world.clock.advance(86_399_000);
   await tablet.open();
-  assert.match(tablet.html, /work anymore.*still signed in/s);
+  assert.equal(tablet.title, "Sign out?");
 
+  await tablet.open(check.url);
+  assert.match(tablet.html, /work anymore.*still signed in/s);
   await tablet.submit({ action: "signOut" });
   await tablet.submit({ logout: "yes" });
   assert.doesNotMatch(tablet.html, STILL_SIGNED_IN);
@@ -127,7 +133,7 @@ test("someone whose login or link has expired can still sign out", async (t) => 
 });
 
 test("a sign-in that someone began earlier can't pick up the applicant's session", async (t) => {
-  const { site, tablet, logIn } = await openLink(t, {});
+  const { site, tablet, logIn } = await openLink(t);
   const pressed = await fetch((await site.invite()).url, {
     method: "POST",
     body: new URLSearchParams({ action: "login" }),
@@ -145,5 +151,5 @@ test("a sign-in that someone began earlier can't pick up the applicant's session
   const cookie = `${pressed.headers.getSetCookie().find((line) => line.startsWith("quorate-attempt="))}`;
   const finished = await fetch(tablet.url, { headers: { cookie }, redirect: "manual" });
   assert.match(`${finished.headers.get("location")}`, /failed=stale$/);
-  assert.doesNotMatch(finished.headers.getSetCookie().join(), /quorate-login=/);
+  assert.doesNotMatch(finished.headers.getSetCookie().join(), /quorate-session=/);
 });

@@ -3,52 +3,36 @@ import { NOBODY } from "@quorate/proofs/internal";
 import { parseEnrollmentCode } from "@quorate/sdk/internal/queries";
 import type { SignIn } from "../storage/consent-log.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
-import type { ConsentContext } from "./context.ts";
-import type { Cookies } from "./cookies.ts";
-import { type Link, matchPerson } from "./links.ts";
+import { DOUBLE_TAP_S, type Link, matchPerson } from "./links.ts";
+import type { CodeProblem } from "./login-problems.ts";
+import { signOut } from "./sign-out.ts";
+import type { Visit } from "./visit.ts";
 
-/** Why a code wasn't accepted. */
-export type CodeProblem = "codeMalformed" | "codeUnknown" | "codeNoIdentity" | "codeOtherPerson";
+type SignedIn = {
+  /** Undefined if their login matches nobody on file. */
+  readonly subject: StoredSubject | undefined;
+  readonly signIn: Exclude<SignIn, { method: "own key" }>;
+  /** Whether they chose to stay signed in on this device, which needs no session. */
+  readonly isRemembered: boolean;
+};
 
-/** A browser drops the first response to a form that's submitted twice, and so its cookie. */
-const DOUBLE_TAP_S = 10;
-
-/** Ends every kind of session on this page. */
-export function signOut(cookies: Cookies): void {
-  for (const name of ["login", "code", "device", "ending"] as const) cookies.clear(name);
-}
-
-/** Who is signed in for a link. `subject` is undefined if their login matches nobody on file. */
-export function findSession(
-  { subjects, clock }: ConsentContext,
-  link: Link,
-  cookies: Cookies,
-):
-  | { readonly subject: StoredSubject | undefined; readonly signIn: Exclude<SignIn, { method: "own key" }> }
-  | undefined {
-  const login = cookies.get("login");
-  if (login?.secret === link.secret && login.account !== undefined) {
-    const { reference, account } = login;
-    return {
-      subject: subjects.byLogin(reference, unixSeconds(clock)),
-      signIn: { method: "login", reference, ...account },
-    };
+/** Who is signed in for a link. */
+export function findSignIn({ subjects, clock, cookies, sessions }: Visit, link: Link): SignedIn | undefined {
+  const { login, code: redeemed } = sessions.find(link.secret) ?? {};
+  if (login !== undefined) {
+    const subject = subjects.byLogin(login.reference, unixSeconds(clock));
+    return { subject, signIn: { method: "login", ...login }, isRemembered: false };
   }
 
-  const redeemed = cookies.get("code");
-  const code = redeemed?.secret === link.secret ? redeemed.code : cookies.get("device");
+  const code = redeemed ?? cookies.get("device");
   const subject = code === undefined ? undefined : subjects.byCode(code, unixSeconds(clock))?.subject;
-  return subject && { subject, signIn: { method: "code", reference: subject.reference } };
+  const isRemembered = redeemed === undefined;
+  return subject && { subject, signIn: { method: "code", reference: subject.reference }, isRemembered };
 }
 
 /** Signs a browser in with a single-use code. As in every enrollment, the ID details must match: here, the link's. */
-export async function redeemCode(
-  context: ConsentContext,
-  link: Link,
-  cookies: Cookies,
-  form: URLSearchParams,
-): Promise<CodeProblem | undefined> {
-  const { subjects, clock } = context;
+export async function redeemCode(visit: Visit, link: Link, form: URLSearchParams): Promise<CodeProblem | undefined> {
+  const { subjects, clock, cookies, sessions } = visit;
   let code: string;
   try {
     code = parseEnrollmentCode(form.get("code") ?? "");
@@ -67,7 +51,7 @@ export async function redeemCode(
 
   // A link is one guess at the ID details, so an asker's typo costs one attempt.
   const isNewGuess = !link.matches.has(subject.person);
-  const match = await matchPerson(context, link, subject);
+  const match = await matchPerson(visit, link, subject);
   // A concurrent request may have used the code, or its last attempt.
   if (findOwner() === undefined) return "codeUnknown";
   if (match === "other") {
@@ -78,8 +62,8 @@ export async function redeemCode(
   subjects.useCode(subject.id);
   if (!link.redeemed.has(code)) link.redeemed.set(code, unixSeconds(clock));
 
-  signOut(cookies);
+  signOut(visit);
   if (form.has("remember")) cookies.set("device", code);
-  else cookies.set("code", { secret: link.secret, code });
+  else sessions.start({ secret: link.secret, code });
   return undefined;
 }

@@ -5,8 +5,9 @@ import { openVisit } from "../../testing/consent-visit.ts";
 import type { Link } from "./links.ts";
 import type { Login, LoginChecks } from "./login.ts";
 import { type Review, reviewLink } from "./review.ts";
-import { findSession, redeemCode } from "./sign-in.ts";
-import { finishLogin, showLink, submitForm, type Visit } from "./steps.ts";
+import { findSignIn, redeemCode } from "./sign-in.ts";
+import { finishLogin, showLink, submitForm } from "./steps.ts";
+import type { Visit } from "./visit.ts";
 
 const checks = {} as LoginChecks;
 const login: Login = {
@@ -20,16 +21,15 @@ const redirect = (url: string) => ({ kind: "redirect", url });
 
 test("a login counts only for its own link, and only if it was fresh", async (t) => {
   const { visit, link, subject, signIn } = await openVisit(t);
-  for (const [change, id] of [[{}, subject.id], [{ secret: "other" }], [{ account: undefined }]] as const) {
+  for (const [change, id] of [[{}, subject.id], [{ secret: "other" }], [{ login: undefined }]] as const) {
     signIn(change);
-    assert.equal(findSession(visit, link, visit.cookies)?.subject?.id, id);
+    assert.equal(findSignIn(visit, link)?.subject?.id, id);
   }
 });
 
 test("a code's owner needs ID details, and a concurrent request can use the code up", async (t) => {
   const { site, visit, link, subject } = await openVisit(t);
-  const redeem = (code: string, context = visit) =>
-    redeemCode(context, link, visit.cookies, new URLSearchParams({ code }));
+  const redeem = (code: string, context = visit) => redeemCode(context, link, new URLSearchParams({ code }));
   const byCode = () => ({ subject: { ...subject, person: NOBODY }, isUsed: false });
   assert.equal(
     await redeem(site.createCode(), { ...visit, subjects: { ...visit.subjects, byCode } }),
@@ -53,7 +53,7 @@ test("a new sign-in ends the old one, and its callback needs a login and an atte
   for (const action of ["login", "switch"]) {
     signIn();
     assert.deepEqual(
-      [await submit(withLogin, link, `action=${action}`), visit.cookies.get("login")],
+      [await submit(withLogin, link, `action=${action}`), visit.sessions.find()],
       [redirect(action), undefined],
     );
   }
@@ -64,7 +64,7 @@ test("a new sign-in ends the old one, and its callback needs a login and an atte
   for (const form of ["action=login", "action=dance"])
     assert.deepEqual(await submit(visit, link, form), redirect(`./${link.secret}`));
   assert.equal((await show(withLogin, link, "code")).kind, "code");
-  assert.partialDeepStrictEqual(await show(withLogin, link), { kind: "start", hasChanged: false });
+  assert.partialDeepStrictEqual(await show(withLogin, link), { kind: "start", notice: undefined });
 });
 
 test("a consent takes a session and this link's token, can't be declined after, and is shown only to its giver", async (t) => {
@@ -81,7 +81,6 @@ test("a consent takes a session and this link's token, can't be declined after, 
   site.world.clock.advance(600_000);
   assert.deepEqual([(await show(visit, link)).kind, site.checks.get(link.secret)?.replies], ["sending", []]);
 
-  visit.cookies.clear("ending");
   signIn();
   const somebodyElse = { ...visit.subjects, byLogin: () => ({ ...subject, id: subject.id + 1 }) };
   assert.equal((await show({ ...visit, subjects: somebodyElse }, link)).kind, "ended");
@@ -94,43 +93,53 @@ test("agreeing ends a login, so a record that changes afterward isn't shown to t
   await submit(visit, link, `action=agree&token=${token}`);
 
   visit.replies.drop(link.secret);
-  assert.partialDeepStrictEqual(await show({ ...visit, login }, link, "agreed"), { kind: "start", hasChanged: true });
+  assert.partialDeepStrictEqual(await show({ ...visit, login }, link, "agreed"), {
+    kind: "start",
+    notice: "recordChanged",
+  });
 });
 
 test("a double tap signs out too, and another site's link to the callback doesn't prevent that", async (t) => {
   const { visit, link, subject, signIn } = await openVisit(t);
   const { token } = (await reviewLink(visit, link, subject)) as Review;
-  visit.cookies.set("issuer", { secret: link.secret, logout: { url: "logout", returns: true } });
+  visit.cookies.set("issuer", { secret: link.secret, logoutUrl: "logout" });
   await finishLogin({ ...visit, login }, new URLSearchParams());
+  signIn();
+  const before = visit.sessions.find() ?? assert.fail();
 
   for (const tap of ["first", "second"]) {
-    signIn();
-    visit.cookies.clear("ending");
+    visit.cookies.set("session", before);
     assert.deepEqual(await submit(visit, link, `action=agree&token=${token}`), redirect("logout"), tap);
-    assert.deepEqual([visit.cookies.get("login"), (await show(visit, link)).kind], [undefined, "sending"], tap);
+    assert.deepEqual([visit.sessions.find()?.login, (await show(visit, link)).kind], [undefined, "sending"], tap);
   }
 });
 
-test("a decision ends a code's session, and leaves another link's sign-in alone", async (t) => {
-  const { site, visit, link, signIn } = await openVisit(t);
-  await redeemCode(visit, link, visit.cookies, new URLSearchParams({ code: site.createCode() }));
-  signIn({ secret: "other" });
-  visit.cookies.set("issuer", { secret: "other", logout: { url: "logout", returns: true } });
+test("a callback counts as a logout only without a code or an error", async (t) => {
+  const { visit } = await openVisit(t);
+  visit.cookies.set("issuer", { secret: "link", logoutUrl: "logout" });
+  visit.cookies.set("logout", { secret: "link", search: "?agreed" });
+  const call = async (search: string) => [
+    await finishLogin(visit, new URLSearchParams(search)),
+    visit.cookies.get("issuer") !== undefined,
+  ];
 
-  assert.equal((await submit(visit, link, "action=decline")).kind, "declined");
-  assert.deepEqual([visit.cookies.get("code"), visit.cookies.get("login")?.secret], [undefined, "other"]);
-
-  visit.cookies.set("code", { secret: "other", code: "1" });
-  assert.deepEqual([(await show(visit, link)).kind, visit.cookies.get("code")?.secret], ["declined", "other"]);
+  for (const search of ["code=1", "error=denied"]) assert.deepEqual(await call(search), [{ kind: "lost" }, true]);
+  assert.deepEqual(await call(""), [redirect("./link?agreed"), false]);
 });
 
-test("a link without its key has ended, and a decision leads back to the asker", async (t) => {
-  const { visit, link } = await openVisit(t);
+test("a link without its key has ended, and a decision ends the session as it leads back to the asker", async (t) => {
+  const { site, visit, link, signIn } = await openVisit(t);
   assert.equal(
     (await show({ ...visit, questions: { ...visit.questions, findKey: () => undefined } }, link)).kind,
     "ended",
   );
 
   const returnUrl = "https://lender.example/";
-  assert.deepEqual(await submit(visit, { ...link, returnUrl }, "action=decline"), redirect(returnUrl));
+  const withReturn = { ...link, returnUrl };
+  signIn();
+  for (const url of [returnUrl, returnUrl, `./${link.secret}`]) {
+    assert.deepEqual(await submit(visit, withReturn, "action=decline"), redirect(url), "only a double tap repeats it");
+    assert.equal(visit.sessions.find(), undefined);
+    site.world.clock.advance(5_000);
+  }
 });

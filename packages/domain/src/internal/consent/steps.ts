@@ -1,133 +1,128 @@
 // Decides what each request to the consent page leads to.
 import { unixSeconds } from "@quorate/core/internal";
-import type { ConsentContext } from "./context.ts";
-import type { Cookies, Decision } from "./cookies.ts";
+import type { Decision } from "./cookies.ts";
 import { agree, decline } from "./decide.ts";
-import { findLinkKey, type Link } from "./links.ts";
+import { DOUBLE_TAP_S, findLinkKey, type Link } from "./links.ts";
 import { logView } from "./log-view.ts";
-import { classifyLoginError, type Login, type LoginAccount, type Logout, readRefusal } from "./login.ts";
+import { classifyLoginError, type LoginAccount, readRefusal } from "./login.ts";
 import { LOGIN_PROBLEMS } from "./login-problems.ts";
 import { reviewLink } from "./review.ts";
-import type { Screen } from "./screens.ts";
-import { findSession, redeemCode, signOut } from "./sign-in.ts";
-
-/** One request. */
-export type Visit = ConsentContext & { readonly login: Login | undefined; readonly cookies: Cookies };
-
-/** A screen, or a redirect. The page's own URLs are relative, so that it works behind a path prefix. */
-export type Step = Screen | { readonly kind: "redirect"; readonly url: string };
+import type { Notice, Screen } from "./screens.ts";
+import { findSignIn, redeemCode } from "./sign-in.ts";
+import { findIssuerSession, signOut, startLogout } from "./sign-out.ts";
+import { reload, type Step, type Visit } from "./visit.ts";
 
 /** How long the page keeps reloading while a consent is on its way. */
 const MAX_WAIT_S = 600;
 
 /** Opens a link. */
 export async function showLink(visit: Visit, link: Link, query: URLSearchParams): Promise<Step> {
-  const { cookies } = visit;
-  const session = findSession(visit, link, cookies);
+  // A forgotten tab comes here by itself, so this neither shows nor ends a later session.
+  if (query.has("left"))
+    return isOpen(visit, link)
+      ? showEntry(visit, link, query, "signedOut")
+      : { kind: "ended", link, notice: "signedOut" };
+
   const reply = visit.replies.find(link.secret);
   const decision = findOwnDecision(visit, link);
+  const notice = query.has("unsent") ? "unsent" : undefined;
 
   if (reply?.agreement !== undefined && !reply.isSent && decision === "agreed") {
     const isLate = unixSeconds(visit.clock) > reply.agreement.agreedAt + MAX_WAIT_S;
     return { kind: isLate ? "delayed" : "sending", link };
   }
+  if (decision === "declined" && notice !== undefined) return { kind: "declined", link, notice };
   if (decision !== undefined) return showOutcome(visit, link, decision, query.has(decision));
 
   // Others who have the link don't learn which decision ended it.
-  if (!isOpen(visit, link)) return { kind: "ended", link };
+  if (!isOpen(visit, link)) return { kind: "ended", link, notice };
 
-  if (session === undefined) {
-    if (visit.login === undefined || query.has("code")) return { kind: "code", link };
+  // The last person's session ends when the next one's link opens.
+  const session = visit.sessions.find(link.secret);
+  if (session === undefined) visit.sessions.end();
 
-    const problem = LOGIN_PROBLEMS.find((each) => each === query.get("failed")) ?? "other";
-    const hasChanged = readEnding(cookies, link.secret) === "agreed";
-    return { kind: "start", link, problem: query.has("failed") ? problem : undefined, hasChanged };
+  const signedIn = findSignIn(visit, link);
+  if (signedIn === undefined)
+    return showEntry(visit, link, query, session?.decision === "agreed" ? "recordChanged" : notice);
+
+  const review = await reviewLink(visit, link, signedIn.subject);
+  if (review === "otherPerson" && signedIn.isRemembered) {
+    signOut(visit);
+    return showEntry(visit, link, query, notice);
   }
 
-  const review = await reviewLink(visit, link, session.subject);
-  const signedInAs = session.subject?.papers?.name ?? session.signIn.reference;
-  if (typeof review === "string") return { kind: "obstacle", link, signedInAs, obstacle: review };
+  const signedInAs = signedIn.subject?.papers?.name ?? signedIn.signIn.reference;
+  const hasAgreed = query.has("agreed");
+  if (typeof review === "string")
+    return { kind: "obstacle", link, signedInAs, obstacle: review, notice: hasAgreed ? "unsent" : notice };
 
-  logView(visit, link, review, session.signIn);
-  return { kind: "review", link, signedInAs, review, hasChanged: query.has("agreed") };
+  logView(visit, link, review, signedIn.signIn);
+  return { kind: "review", link, signedInAs, review, notice: hasAgreed ? "recordChanged" : notice };
 }
 
 /** Handles a button. */
 export async function submitForm(visit: Visit, link: Link, form: URLSearchParams): Promise<Step> {
-  const { cookies } = visit;
   const action = form.get("action");
-  if (action === "login" || action === "switch") signOut(cookies);
-
-  // A double tap submits twice, and the browser may drop the first response.
-  if (!isOpen(visit, link)) {
-    const decision = findOwnDecision(visit, link);
-    return endSession(visit, link, decision) ?? reload(link, toSearch(decision));
-  }
+  if (action === "login" || action === "switch") signOut(visit);
+  if (!isOpen(visit, link)) return submitLate(visit, link, action);
 
   switch (action) {
     case "login":
+      return await startLogin(visit, link, false);
     case "switch":
-      return await startLogin(visit, link, action === "switch");
+      return (
+        startLogout(visit, { secret: link.secret, search: "", isSwitching: true }) ??
+        (await startLogin(visit, link, true))
+      );
     case "code": {
-      const problem = await redeemCode(visit, link, cookies, form);
+      const problem = await redeemCode(visit, link, form);
       return problem === undefined ? reload(link) : { kind: "code", link, problem };
     }
     case "agree": {
-      const session = findSession(visit, link, cookies);
-      const review = await reviewLink(visit, link, session?.subject);
-      const isAsShown = typeof review !== "string" && review.token === form.get("token");
-      if (!isAsShown || session === undefined) return reload(link, "?agreed");
+      const signedIn = findSignIn(visit, link);
+      if (signedIn === undefined) return reload(link, "?unsent");
 
-      await agree(visit, link, review, session.signIn);
-      return endSession(visit, link, "agreed") ?? reload(link, "?agreed");
+      const review = await reviewLink(visit, link, signedIn.subject);
+      const isAsShown = typeof review !== "string" && review.token === form.get("token");
+      if (!isAsShown) return reload(link, "?agreed");
+
+      await agree(visit, link, review, signedIn.signIn);
+      return conclude(visit, link, "agreed");
     }
     case "decline":
       await decline(visit, link);
-      return endSession(visit, link, "declined") ?? showOutcome(visit, link, "declined", true);
+      link.declinedAt = unixSeconds(visit.clock);
+      return conclude(visit, link, "declined");
     default:
       return reload(link);
   }
 }
 
-/** Handles "Sign out". It needs no valid link, since the issuer's session outlasts one. */
-export function submitSignOut({ cookies }: Visit, secret: string): Step {
-  const logout = findLogout(cookies, secret);
-  cookies.clear("login");
-  if (logout?.url === undefined) return reload({ secret: encodeURIComponent(secret) });
-
-  cookies.set("ending", { secret, decision: readEnding(cookies, secret) });
-  if (!logout.returns) cookies.clear("issuer");
-  return { kind: "redirect", url: logout.url };
-}
-
-/** How to end the session that a link's sign-in left open at the issuer. Undefined if there's none. */
-export function findLogout(cookies: Cookies, secret: string): Logout | undefined {
-  const session = cookies.get("issuer");
-  return session?.secret === secret ? session.logout : undefined;
-}
-
 /** Handles the issuer's callback, which only works in the browser that began the sign-in or the sign-out. */
 export async function finishLogin(visit: Visit, query: URLSearchParams): Promise<Step> {
   const { login, cookies } = visit;
-  const ending = cookies.get("ending");
-  const isAfterLogout = ending !== undefined && !query.has("code") && !query.has("error");
+  const logout = cookies.get("logout");
+  const isAfterLogout = logout !== undefined && !query.has("code") && !query.has("error");
   if (isAfterLogout) {
-    if (findLogout(cookies, ending.secret)?.returns) cookies.clear("issuer");
-    return reload(ending, toSearch(ending.decision));
+    cookies.clear("issuer");
+    cookies.clear("logout");
+    return logout.isSwitching ? await startLogin(visit, logout, true) : reload(logout, logout.search);
   }
 
   const attempt = cookies.get("attempt");
   if (login === undefined || attempt === undefined) return { kind: "lost" };
 
+  const { secret, checks } = attempt;
   cookies.clear("attempt");
   try {
     let account: LoginAccount | undefined;
-    const reference = await login.finish(`?${query}`, attempt.checks, (found, logout) => {
+    const reference = await login.finish(`?${query}`, checks, (found, logoutUrl) => {
       account = found;
-      cookies.set("issuer", { secret: attempt.secret, logout });
+      cookies.set("issuer", { secret, logoutUrl });
+      cookies.clear("logout");
     });
 
-    cookies.set("login", { secret: attempt.secret, reference, account });
+    visit.sessions.start({ secret, login: account && { ...account, reference } });
     visit.logger.info("signed_in", { subject: visit.subjects.byReference(reference)?.id });
     return reload(attempt);
   } catch (error) {
@@ -135,7 +130,23 @@ export async function finishLogin(visit: Visit, query: URLSearchParams): Promise
   }
 }
 
-async function startLogin(visit: Visit, link: Link, isSwitching: boolean): Promise<Step> {
+function showEntry(visit: Visit, link: Link, query: URLSearchParams, notice: Notice | undefined): Screen {
+  if (visit.login === undefined || query.has("code")) return { kind: "code", link, notice };
+
+  const problem = LOGIN_PROBLEMS.find((each) => each === query.get("failed")) ?? "other";
+  return { kind: "start", link, problem: query.has("failed") ? problem : undefined, notice };
+}
+
+/** Handles a button of a link that has ended. A double tap submits twice, and the browser may drop the first response. */
+function submitLate(visit: Visit, link: Link, action: string | null): Step {
+  if (action === "agree")
+    return findOwnDecision(visit, link) === "agreed" ? conclude(visit, link, "agreed") : reload(link, "?unsent");
+
+  const isDoubleTap = action === "decline" && unixSeconds(visit.clock) < (link.declinedAt ?? 0) + DOUBLE_TAP_S;
+  return isDoubleTap ? conclude(visit, link, "declined") : reload(link);
+}
+
+async function startLogin(visit: Visit, link: Pick<Link, "secret">, isSwitching: boolean): Promise<Step> {
   if (visit.login === undefined) return reload(link);
 
   try {
@@ -154,17 +165,14 @@ async function failLogin({ logger }: Visit, link: Pick<Link, "secret">, error: u
   return reload(link, problem === "other" ? "?failed" : `?failed=${problem}`);
 }
 
-/**
- * Signs the browser out before the consent is delivered, because the person may not wait for that.
- *
- * @returns The redirect to the issuer's logout, if the browser will come back from there.
- */
-function endSession({ cookies }: Visit, { secret }: Link, decision: Decision | undefined): Step | undefined {
-  if (cookies.get("login")?.secret === secret) cookies.clear("login");
-  cookies.set("ending", { secret, decision });
+/** Signs the browser out before a consent is delivered, because the person may not wait for that. */
+function conclude(visit: Visit, link: Link, decision: Decision): Step {
+  const { secret } = link;
+  const search = `?${decision}`;
+  visit.sessions.decide(secret, decision);
 
-  const logout = findLogout(cookies, secret);
-  return logout?.returns && logout.url !== undefined ? { kind: "redirect", url: logout.url } : undefined;
+  const logout = startLogout(visit, { secret, search });
+  return logout ?? (decision === "agreed" ? reload(link, search) : showOutcome(visit, link, decision, true));
 }
 
 /** The decision that ended a link, if this browser's person made it. */
@@ -173,35 +181,22 @@ function findOwnDecision(visit: Visit, link: Link): Decision | undefined {
   if (reply === undefined) return undefined;
 
   const decision = reply.agreement === undefined ? "declined" : "agreed";
-  if (readEnding(visit.cookies, link.secret) === decision) return decision;
+  if (visit.sessions.find(link.secret)?.decision === decision) return decision;
 
-  const subject = findSession(visit, link, visit.cookies)?.subject;
+  const subject = findSignIn(visit, link)?.subject;
   return subject !== undefined && subject.id === reply.agreement?.signedInId ? "agreed" : undefined;
 }
 
-function readEnding(cookies: Cookies, secret: string): Decision | undefined {
-  const ending = cookies.get("ending");
-  return ending?.secret === secret ? ending.decision : undefined;
-}
-
 /** Leads back to the asker, unless the person has to learn that they're still signed in. */
-function showOutcome({ cookies }: Visit, link: Link, decision: Decision, mayLeave: boolean): Step {
-  // A code works once, so its session has lasted until now, in case an import voided the consent.
-  if (cookies.get("code")?.secret === link.secret) cookies.clear("code");
+function showOutcome(visit: Visit, link: Link, decision: Decision, mayLeave: boolean): Step {
+  const isSignedOut = findIssuerSession(visit, link.secret) === undefined;
+  if (!mayLeave || !isSignedOut || link.returnUrl === undefined)
+    return { kind: decision === "agreed" ? "sent" : "declined", link };
 
-  const isSignedOut = findLogout(cookies, link.secret) === undefined;
-  if (mayLeave && isSignedOut && link.returnUrl !== undefined) return { kind: "redirect", url: link.returnUrl };
-  return { kind: decision === "agreed" ? "sent" : "declined", link };
+  visit.sessions.end();
+  return { kind: "redirect", url: link.returnUrl };
 }
 
 function isOpen(visit: Visit, link: Link): boolean {
   return visit.replies.find(link.secret) === undefined && findLinkKey(visit, link) !== undefined;
-}
-
-function reload({ secret }: Pick<Link, "secret">, search = ""): Step {
-  return { kind: "redirect", url: `./${secret}${search}` };
-}
-
-function toSearch(decision: Decision | undefined): string {
-  return decision === undefined ? "" : `?${decision}`;
 }

@@ -1,7 +1,6 @@
 import type { Phrases } from "@quorate/receipt-check/internal/questions";
-import type { LoginProblem } from "./login-problems.ts";
+import type { CodeProblem, LoginProblem } from "./login-problems.ts";
 import type { Obstacle } from "./review.ts";
-import type { CodeProblem } from "./sign-in.ts";
 
 /** The screens that only have a message. */
 export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "refused" | "lost" | "failed";
@@ -18,13 +17,27 @@ type Field =
   | "signedInAs"
   | "sentName";
 type Reference = "privacy" | "contact";
-type Action = "signIn" | "useCode" | "next" | "agree" | "decline" | "switchAccount" | "signOut" | "retry" | "backTo";
+type Action =
+  | "signIn"
+  | "useCode"
+  | "next"
+  | "agree"
+  | "decline"
+  | "switchAccount"
+  | "signOut"
+  | "moreTime"
+  | "retry"
+  | "backTo";
 type Sentence =
   | "seeFirst"
   | "checkAddress"
   | "getCode"
   | "ownKey"
   | "recordChanged"
+  | "unsent"
+  | "signedOut"
+  | "idleSoon"
+  | "idleLimit"
   | "closingIn"
   | "together"
   | "alsoSent"

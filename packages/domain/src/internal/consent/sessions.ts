@@ -1,0 +1,73 @@
+// A session is an encrypted cookie that expires with the idle limit, so it survives a restart. Each screen renews it,
+// and comes with a second cookie that the browser deletes on leaving. A reload asks for the next screen before that.
+import { randomUUID } from "node:crypto";
+import { type Clock, unixSeconds } from "@quorate/core/internal";
+import { type Cookies, type Decision, IDLE_LIMIT_S, type Session } from "./cookies.ts";
+
+/** A browser has one session at a time. */
+export type Sessions = {
+  /** @param secret Only finds the session of this link. */
+  find(secret?: string): Session | undefined;
+  /** Ends the last session, and starts another. */
+  start(session: Omit<Session, "id" | "view">): void;
+  /** Drops the login. A code works once, so it stays in case an import voids the consent. */
+  decide(secret: string, decision: Decision): void;
+  /** Renews a link's session for one more screen, and returns that screen's ID. */
+  show(secret: string): string | undefined;
+  end(): void;
+};
+
+/** Creates the sessions of a server, and returns the function that opens a browser's. */
+export function createSessions(clock: Clock): (cookies: Cookies) => Sessions {
+  /** When the last cookie of each ended session expires. Until then, a copy of it has to be refused. */
+  const ended = new Map<string, number>();
+
+  const revoke = (id: string): void => {
+    const now = unixSeconds(clock);
+    for (const [old, expiry] of ended) {
+      if (expiry > now) break;
+      ended.delete(old);
+    }
+    ended.set(id, now + IDLE_LIMIT_S);
+  };
+
+  return (cookies) => {
+    const replace = (next: Session | undefined): void => {
+      const last = cookies.get("session");
+      if (last?.view !== undefined) cookies.clear(`view-${last.view}`);
+      if (last !== undefined && last.id !== next?.id) revoke(last.id);
+
+      if (next === undefined) cookies.clear("session");
+      else cookies.set("session", next);
+    };
+
+    const find: Sessions["find"] = (secret) => {
+      const session = cookies.get("session");
+      if (session === undefined) return undefined;
+
+      const isLeft = session.view !== undefined && cookies.get(`view-${session.view}`) === undefined;
+      if (isLeft || ended.has(session.id)) return void replace(undefined);
+      return secret === undefined || secret === session.secret ? session : undefined;
+    };
+
+    return {
+      find,
+      start: (session) => replace({ ...session, id: randomUUID() }),
+      decide(secret, decision) {
+        // The ID stays, because a double tap arrives with the cookie from before the first.
+        const { id = randomUUID(), code } = find(secret) ?? {};
+        replace({ id, secret, code, decision });
+      },
+      show(secret) {
+        const session = find(secret);
+        if (session === undefined) return undefined;
+
+        const view = randomUUID();
+        replace({ ...session, view });
+        cookies.set(`view-${view}`, true);
+        return view;
+      },
+      end: () => replace(undefined),
+    };
+  };
+}
