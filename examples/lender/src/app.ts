@@ -1,12 +1,16 @@
 import { hash, randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import express, { type ErrorRequestHandler, type Express } from "express";
+import express, { type ErrorRequestHandler, type Express, type Request } from "express";
 import { type Checks, isQuorateError } from "quorate/sdk/node";
 import { isApproved } from "./decisions.ts";
+import { fetchIdentifier, readForm } from "./form.ts";
+import { claimDecision, endSession, findSession, type SessionStore, startSession } from "./sessions.ts";
 
 export type Settings = {
   /** This site's public URL. */
   readonly origin: string;
+  /** Shared by all replicas. */
+  readonly sessions: SessionStore;
   /** The data provider that you trust. The local market has a default. */
   readonly providerUrl?: string | undefined;
   /** RPC endpoints for the applicant's browser, so without API keys. */
@@ -19,42 +23,76 @@ const QUESTION = { attribute: "annual income", atLeast: "100000 USD" };
 const PAGES = fileURLToPath(new URL("../public", import.meta.url));
 const VERIFIER = fileURLToPath(import.meta.resolve("quorate/packages/receipt-check/quorate-receipt.js"));
 
-export function createApp(quorate: Checks, { origin, providerUrl, rpc, testKeys }: Settings): Express {
+export function createApp(quorate: Checks, { origin, sessions, providerUrl, rpc, testKeys }: Settings): Express {
   const app = express();
-  app.use(express.static(PAGES, { extensions: ["html"] }));
   app.get("/quorate-receipt.js", (_request, response) => response.sendFile(VERIFIER, { dotfiles: "allow" }));
+  app.use(express.urlencoded(), (_request, response, next) => {
+    response.set("Cache-Control", "no-store");
+    next();
+  });
+  app.use(express.static(PAGES, { extensions: ["html"] }));
 
-  app.post("/apply", express.urlencoded(), async (request, response) => {
+  let identifier: string | undefined;
+  app.get("/identifier", async (_request, response) => {
+    identifier ??= await fetchIdentifier(providerUrl);
+    response.json({ identifier });
+  });
+
+  // A browser has one application at a time.
+  const endApplication = (request: Request): Promise<void> => {
+    const { application, secret } = readCookie(request);
+    return endSession(sessions, toCheckId(application, secret));
+  };
+
+  app.post("/apply", async (request, response) => {
+    await endApplication(request);
+
     // A real lender takes these from an ID that it has verified.
-    const { name, birthDate, documentNumber } = request.body ?? {};
-    const [application, secret] = [randomUUID(), randomUUID()];
+    const { form, errors } = readForm(request.body);
+    if (Object.keys(errors).length > 0) return void response.status(400).json({ errors });
 
+    const [application, secret] = [randomUUID(), randomUUID()];
     const check = await quorate.startCheck({
       id: toCheckId(application, secret),
       statement: QUESTION,
-      identityDocument: { name, birthDate, documentNumber },
+      identityDocument: form,
       providerUrl,
       maxPrice: "25",
       askerName: "Harbor Loans",
       returnUrl: `${origin}/result?application=${application}`,
     });
+    await startSession(sessions, check);
 
     // The secret stays out of the return URL, so that a forwarded link doesn't lead to the answer.
-    // The path gives each application its own cookie.
     const secure = origin.startsWith("https:");
-    response.cookie("secret", secret, { path: `/decision/${application}`, httpOnly: true, sameSite: "lax", secure });
-    response.redirect(303, check.url);
+    response.cookie("application", `${application}.${secret}`, { httpOnly: true, sameSite: "lax", secure });
+    response.json({ url: check.url });
   });
 
   app.post("/decision/:application", async (request, response) => {
-    const secret = request.headers.cookie?.match(/(?:^|; )secret=([\w-]+)/)?.[1] ?? "";
+    const id = toCheckId(request.params.application, readCookie(request).secret);
+    if ((await findSession(sessions, id)) === undefined) return void response.sendStatus(404);
 
     // Pays once, however often it's called, and verifies the proof.
-    const result = await quorate.finishCheck(toCheckId(request.params.application, secret), { wait: false });
+    const result = await quorate.finishCheck(id, { wait: false });
+    const mayShow = result.status === "pending" || (await claimDecision(sessions, id, request.body?.viewer));
+    if (!mayShow) return void response.sendStatus(404);
+
     response.json({ ...result, approved: isApproved(result, testKeys), rpc, testKeys });
   });
 
+  app.post("/sign-out", async (request, response) => {
+    await endApplication(request);
+    response.redirect(303, "/");
+  });
+
   return app.use(handleError);
+}
+
+function readCookie(request: Request): { application: string; secret: string } {
+  const [, application = "", secret = ""] =
+    request.get("cookie")?.match(/(?:^|; )application=([\w-]+)\.([\w-]+)/) ?? [];
+  return { application, secret };
 }
 
 /** Derives the ID, so that a browser can't name the check of another application or question. */
@@ -63,11 +101,9 @@ function toCheckId(application: string, secret: string): string {
 }
 
 const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
-  response.type("text");
-  if (isQuorateError(error, "PAPERS_INVALID")) return response.status(400).send(error.message);
-  if (isQuorateError(error, "CHECK_UNKNOWN"))
-    return response.status(404).send("Open this page in the browser where you applied.");
+  if (isQuorateError(error, "PAPERS_INVALID")) return response.status(400).json({ errors: { form: error.message } });
+  if (isQuorateError(error, "CHECK_UNKNOWN")) return response.sendStatus(404);
 
   console.error(error);
-  return response.status(503).send("We can't check your income right now.");
+  return response.status(503).json({});
 };

@@ -18,12 +18,12 @@ const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.spli
 const rpc = PUBLIC_RPC?.split(",") ?? quorate.network.rpc;
 const testKeys = TEST_KEYS === "1";
 
-const app = createApp(quorate, { origin: ORIGIN, providerUrl: PROVIDER_URL, rpc, testKeys });
+const decisions = store ?? fileRunStore({ directory: "decisions" });
+const app = createApp(quorate, { origin: ORIGIN, sessions: decisions, providerUrl: PROVIDER_URL, rpc, testKeys });
 app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The lender's site is at ${ORIGIN}`);
 });
 
 // An applicant may agree and never come back. This runs for as long as the site does.
-const decisions = store ?? fileRunStore({ directory: "decisions" });
 await quorate.finishChecks({ onResult: (result) => saveDecision(decisions, result, testKeys) });

@@ -1,26 +1,44 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { checkReceipt } from "quorate/receipt-check";
 import { mockChecks, testPeople } from "quorate/sdk/testing";
 import { createApp } from "../src/app.ts";
 import { saveDecision } from "../src/decisions.ts";
+import { fetchIdentifier } from "../src/form.ts";
+import type { SessionStore } from "../src/sessions.ts";
+
+/** A site's state, which outlasts a restart. */
+function createState() {
+  const values = new Map<string, string>();
+  const sessions: SessionStore = {
+    get: async (key) => values.get(key),
+    put: async (key, value) => void values.set(key, value),
+    delete: async (key) => void values.delete(key),
+  };
+  return { mock: mockChecks(), sessions };
+}
 
 /** Starts the site on a mock, and submits its form. */
-async function apply(t: TestContext, form: Record<string, string>, mock = mockChecks(), testKeys = false) {
-  const server = createApp(mock, { origin: "https://harbor.example", rpc: [], testKeys }).listen(0, "127.0.0.1");
+async function apply(t: TestContext, form: Record<string, string>, state = createState(), testKeys = false) {
+  const { mock, sessions } = state;
+  const app = createApp(mock, { origin: "https://harbor.example", sessions, rpc: [], testKeys });
+  const server = app.listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
 
   const site = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const post = (path: string, init?: RequestInit) =>
-    fetch(site + path, { method: "POST", redirect: "manual", ...init });
-  const { status, headers } = await post("/apply", { body: new URLSearchParams(form) });
+  const post = (path: string, cookie = "", fields: Record<string, string> = { viewer: "first page" }) =>
+    fetch(site + path, { method: "POST", redirect: "manual", headers: { cookie }, body: new URLSearchParams(fields) });
+  const response = await post("/apply", "", form);
+  const { url: link, errors } = await response.json();
 
-  const [, cookie = "", path = ""] = headers.get("set-cookie")?.match(/^(.+?); Path=([^;]+)/) ?? [];
-  const getDecision = async () => (await post(path, { headers: { cookie } })).json();
-  return { mock, status, link: headers.get("location") ?? "", cookie, path, post, getDecision };
+  const [cookie = "", application] = response.headers.get("set-cookie")?.match(/^application=([^.]+)[^;]+/) ?? [];
+  const path = `/decision/${application}`;
+  const getDecision = async () => (await post(path, cookie)).json();
+  return { ...state, link, errors, cookie, path, post, getDecision };
 }
 
 test("approves a high income, with a proof that the browser can verify", async (t) => {
@@ -63,16 +81,62 @@ test("shows a decision only to the browser that applied", async (t) => {
   assert.equal((await post(path)).status, 404);
 });
 
+test("shows a decision only to the page that first got it, and any other page ends the session", async (t) => {
+  for (const other of [{ viewer: "next page" }, {}] as Record<string, string>[]) {
+    const { mock, link, cookie, path, post } = await apply(t, testPeople.above);
+    assert.equal((await post(path, cookie, other)).status, 200, "any page may learn that it's pending");
+    mock.visit(link, "above");
+
+    const shown = await post(path, cookie);
+    assert.deepEqual([shown.status, shown.headers.get("cache-control")], [200, "no-store"]);
+    assert.equal((await post(path, cookie, other)).status, 404);
+    assert.equal((await post(path, cookie)).status, 404);
+  }
+});
+
+test("a page from the history isn't the first to get a decision", async (t) => {
+  const { mock, link, cookie, path, post } = await apply(t, testPeople.above);
+  mock.visit(link, "above");
+
+  assert.equal((await post(path, cookie, {})).status, 404);
+});
+
+test("a pending application waits, and a shown decision lasts for two idle minutes", async (t) => {
+  t.mock.timers.enable({ apis: ["Date"], now: Date.now() });
+  const { mock, link, cookie, path, post, getDecision } = await apply(t, testPeople.above);
+  assert.equal((await getDecision()).status, "pending");
+  mock.visit(link, "above");
+
+  for (const [idleMs, status] of [
+    [3_600_000, 200],
+    [119_000, 200],
+    [119_000, 200],
+    [120_000, 404],
+  ] as const) {
+    t.mock.timers.tick(idleMs);
+    assert.equal((await post(path, cookie)).status, status);
+  }
+});
+
+for (const route of ["/sign-out", "/apply"]) {
+  test(`${route} ends the last application`, async (t) => {
+    const { cookie, path, post } = await apply(t, testPeople.above);
+    await post(route, cookie, testPeople.below);
+
+    assert.equal((await post(path, cookie)).status, 404);
+  });
+}
+
 test("keeps applications apart, also after a restart", async (t) => {
   const first = await apply(t, testPeople.above);
-  const { mock, link, cookie, path, post, getDecision } = await apply(t, testPeople.below, first.mock);
+  const { mock, link, cookie, path, post, getDecision } = await apply(t, testPeople.below, first);
   mock.visit(first.link, "above");
   mock.visit(link, "below");
 
   assert.notEqual(path, first.path);
   assert.equal((await getDecision()).approved, false);
-  assert.equal((await post(first.path, { headers: { cookie } })).status, 404);
-  assert.equal((await post(first.path, { headers: { cookie: first.cookie } })).status, 200);
+  assert.equal((await post(first.path, cookie)).status, 404);
+  assert.equal((await post(first.path, first.cookie)).status, 200);
 });
 
 test("doesn't approve with the check of another question", async (t) => {
@@ -86,7 +150,7 @@ test("doesn't approve with the check of another question", async (t) => {
     answerAs: "below",
   });
 
-  assert.equal((await post(path, { headers: { cookie: "secret=small-loan" } })).status, 404);
+  assert.equal((await post(path, "application=small-loan.small-loan")).status, 404);
 });
 
 for (const [keyRisk, testKeys, expected] of [
@@ -95,7 +159,7 @@ for (const [keyRisk, testKeys, expected] of [
   ["one-contributor", true, false],
 ] as const) {
   test(`${expected ? "approves" : "doesn't approve"} a yes with ${keyRisk} if testKeys is ${testKeys}`, async (t) => {
-    const { mock, link, getDecision } = await apply(t, testPeople.above, mockChecks(), testKeys);
+    const { mock, link, getDecision } = await apply(t, testPeople.above, createState(), testKeys);
     const { finishCheck } = mock;
     t.mock.method(mock, "finishCheck", async (id: string) => ({ ...(await finishCheck(id)), isYes: false, keyRisk }));
     mock.visit(link, "above");
@@ -114,6 +178,31 @@ test("decides for an applicant who agrees and never comes back", async (t) => {
   assert.deepEqual(approvals, [true]);
 });
 
-test("rejects an incomplete form", async (t) => {
-  assert.equal((await apply(t, { name: "Alex Above" })).status, 400);
+for (const [field, value, message] of [
+  ["name", " ", /your name/],
+  ["documentNumber", "", /this number/],
+  ["birthDate", "", /your birth date/],
+  ["birthDate", "1990-02-30", /your birth date/],
+  ["birthDate", "2999-01-01", /future/],
+  ["birthDate", "0090-01-01", /120 years/],
+] as const) {
+  test(`rejects the ${field} "${value}" at its field`, async (t) => {
+    const { mock, errors } = await apply(t, { ...testPeople.above, [field]: value });
+
+    assert.deepEqual([Object.keys(errors), await mock.listChecks()], [[field], []]);
+    assert.match(errors[field], message);
+  });
+}
+
+test("asks the data provider which number it needs", async (t) => {
+  const provider = createServer(({ url }, response) => {
+    response.end(JSON.stringify(url === "/v1/info" && { identifier: "passport number" }));
+  }).listen(0, "127.0.0.1");
+  t.after(() => provider.close());
+  await once(provider, "listening");
+
+  assert.equal(
+    await fetchIdentifier(`http://127.0.0.1:${(provider.address() as AddressInfo).port}/`),
+    "passport number",
+  );
 });

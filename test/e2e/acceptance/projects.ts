@@ -77,11 +77,11 @@ export async function runLender(user: User): Promise<void> {
   assert.match(await (await fetch(`${url}/quorate-receipt.js`)).text(), /customElements/);
 
   const form = new URLSearchParams(testPeople.above);
-  const applied = await fetch(`${url}/apply`, { method: "POST", body: form, redirect: "manual" });
-  assert.equal(applied.status, 303);
-  const [, cookie = "", application] =
-    applied.headers.get("set-cookie")?.match(/^(.+?); Path=\/decision\/([^;]+)/) ?? [];
-  const decide = () => fetch(`${url}/decision/${application}`, { method: "POST", headers: { cookie } });
+  const applied = await fetch(`${url}/apply`, { method: "POST", body: form });
+  assert.equal(applied.status, 200);
+  const [cookie = "", application] = applied.headers.get("set-cookie")?.match(/^application=([^.]+)[^;]+/) ?? [];
+  const body = new URLSearchParams({ viewer: "test" });
+  const decide = () => fetch(`${url}/decision/${application}`, { method: "POST", headers: { cookie }, body });
   const pending = (await (await decide()).json()) as { readonly id: string };
 
   // Repeating the site's call lets the test person reply. lender.spec.ts does it in a browser.

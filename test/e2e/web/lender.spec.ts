@@ -38,6 +38,21 @@ async function signIn(page: Page, reference: string, button = "Sign in"): Promis
   await press(page, "Log in");
 }
 
+/** Reads slowly, asks for more time, and then walks away. */
+async function idle(page: Page, name: string, expectOpen: () => Promise<void>): Promise<void> {
+  const more = page.getByText("I need more time").filter({ visible: true });
+  await page.clock.fastForward(91_000);
+  await expect(more).toBeInViewport({ ratio: 1 });
+  await savePicture(page, `lender-idle-${name}`);
+
+  // The consent page loads its screen again.
+  await Promise.all([name === "review" && page.waitForEvent("load"), more.tap()]);
+  await expect(more).toBeHidden();
+  await page.clock.fastForward(31_000);
+  await expectOpen();
+  await page.clock.fastForward(120_000);
+}
+
 /** Checks a screen of the consent page. */
 async function expectScreen(page: Page, name: string, heading: string): Promise<void> {
   await expectHeading(page, heading);
@@ -129,6 +144,33 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await expectHeading(page, "Approved");
   });
 
+  await test.step("the form shows errors at their fields, and each screen warns before it ends when idle", async () => {
+    const { page } = await visit({ hasTouch: true, expectsConsole: /status of 400/ });
+    await page.setViewportSize(VIEWPORT);
+    await page.clock.install();
+    await page.goto(lender.url);
+    await fillId(page, { ...job.papers, birthDate: "2999-01-01" });
+    await press(page, "Verify my income");
+    await expect(page.getByLabel("Birth date")).toHaveAccessibleDescription(/in the future/);
+    await savePicture(page, "lender-error");
+    await assertAccessible(page, "error");
+    await idle(page, "form", () => expect(page.getByLabel("Tax number")).toHaveValue(job.papers.documentNumber));
+    await expect(page.getByLabel("Tax number")).toBeEmpty();
+
+    await fillId(page, job.papers);
+    await press(page, "Verify my income");
+    await signIn(page, job.reference);
+    await expectHeading(page, "May we tell them yes?");
+    await idle(page, "review", () => expect(page.getByText("131,650 USD")).toBeVisible());
+    await expect(page.getByRole("alert")).toHaveText(/signed out of this page/);
+    await expectScreen(page, "signed-out", "Someone's asking about you");
+
+    await press(page, "Decline");
+    await expectHeading(page, "Your income wasn't checked");
+    await idle(page, "decision", () => expectHeading(page, "Your income wasn't checked"));
+    await expectHeading(page, "This application is closed here");
+  });
+
   await test.step("someone enters a code in German, and declines", async () => {
     const page = await apply(visit, lender, job.papers, "de");
     await page.getByRole("link", { name: "Ich habe einen Code" }).tap();
@@ -137,7 +179,7 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await page.keyboard.press("Enter");
     await expectScreen(page, "german", "Dürfen wir mit Ja antworten?");
     await press(page, "Ablehnen");
-    await expectHeading(page, "You declined");
+    await expectHeading(page, "Your income wasn't checked");
     await savePicture(page, "lender-declined");
   });
 });
