@@ -1,5 +1,6 @@
 // A tab in any of the three browser engines. Playwright drives only its own builds of Firefox and WebKit.
-import { launchChromium } from "../../../../../scripts/lib/chromium.ts";
+import { chromium } from "@playwright/test";
+import { chromiumOptions, launchChromium } from "../../../../../scripts/lib/chromium.ts";
 import { type Driver, type StartDriver, startClosedProxy, TIMEOUT_MS } from "./driver.ts";
 import { startFirefox } from "./firefox.ts";
 import { startWebKit } from "./webkit.ts";
@@ -29,6 +30,23 @@ export async function openTab(start: StartDriver): Promise<Tab> {
       return JSON.parse(await evaluate(`(async () => JSON.stringify({ value: await ${call} }))()`)).value;
     },
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
+}
+
+/** Chromium with the back/forward cache, which Playwright turns off because it loses track of a restored page. */
+export async function startCachingChromium(resources: AsyncDisposableStack, proxyPort: number): Promise<Driver> {
+  const options = chromiumOptions("--enable-bfcache", `--proxy-server=127.0.0.1:${proxyPort}`);
+  const browser = await chromium.launch({ ...options, ignoreDefaultArgs: ["--disable-back-forward-cache"] });
+  const page = await resources.use(browser).newPage();
+  const session = await page.context().newCDPSession(page);
+
+  return {
+    goto: (url) => session.send("Page.navigate", { url }),
+    async evaluate(expression) {
+      const { result, exceptionDetails } = await session.send("Runtime.evaluate", { expression, awaitPromise: true });
+      if (exceptionDetails !== undefined) throw new Error(result.description);
+      return result.value;
+    },
   };
 }
 

@@ -3,13 +3,19 @@ import { expect } from "@playwright/test";
 import { freePorts } from "@quorate/testkit";
 import { createHome, type Driver, startProgram, TIMEOUT_MS, waitForOutput } from "./driver.ts";
 
-export async function startWebKit(resources: AsyncDisposableStack, proxyPort: number): Promise<Driver> {
+/** @param pageLoadStrategy `none` for a test that uses the history, after which the driver would wait forever. */
+export async function startWebKit(
+  resources: AsyncDisposableStack,
+  proxyPort: number,
+  pageLoadStrategy: "normal" | "none" = "normal",
+): Promise<Driver> {
   const server = await startServer(resources);
 
   // The browser reads past the end of the `proxy` capability's `noProxy` list, and sometimes crashes on what it finds.
   const proxy = [`--proxy=http://127.0.0.1:${proxyPort}`, "--ignore-host=localhost", "--ignore-host=127.0.0.1"];
   const alwaysMatch = {
     "webkitgtk:browserOptions": { args: ["--automation", ...proxy] },
+    pageLoadStrategy,
     timeouts: { script: TIMEOUT_MS, pageLoad: TIMEOUT_MS },
   };
   const { sessionId } = await send<{ sessionId: string }>(`${server}/session`, { capabilities: { alwaysMatch } });
