@@ -126,13 +126,16 @@ for (const [engine, start] of Object.entries(ENGINES)) {
       await press(tab, "Verify my income");
       await see(tab, START);
     };
-    const review = async (): Promise<void> => {
+    const openLogin = async (): Promise<void> => {
       await apply();
       await press(tab, "Sign in");
       await see(tab, "Test login");
+    };
+    const review = async (heading = REVIEW): Promise<void> => {
+      await openLogin();
       await fill(tab, { employee: job.reference });
       await press(tab, "Log in");
-      await see(tab, REVIEW);
+      await see(tab, heading);
     };
 
     await abandon("the form", async () => {});
@@ -141,6 +144,11 @@ for (const [engine, start] of Object.entries(ENGINES)) {
       await press(tab, "I have a code");
       await see(tab, "Enter your code");
       await fill(tab, { code });
+    });
+    await abandon("the start and the issuer's login", openLogin);
+    await abandon("an obstacle", async () => {
+      await fill(tab, { birthDate: "1970-01-01" });
+      await review("doesn't match your account");
     });
     await abandon("the record, after a reload", async () => {
       await review();

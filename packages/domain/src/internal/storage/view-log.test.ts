@@ -35,7 +35,7 @@ describe("the audit log's views", () => {
       },
     ]);
 
-    signIn({ account: { issuer: "https://login.example", account: "other" } });
+    signIn({ login: { reference: "E1", issuer: "https://login.example", account: "other" } });
     await show();
     await site.signIn(await site.invite());
     assert.equal((await readViews(world)).length, 3);
