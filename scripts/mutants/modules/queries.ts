@@ -43,7 +43,7 @@ export const QUERY_MODULES: GuardModules = {
     package: "domain",
     sources: [
       "internal/import/{changes,journal,run,selection,timestamp-check}.ts",
-      "internal/sources/{contracts,file,people,plan,take-rows}.ts",
+      "internal/sources/{contracts,file,findings,people,plan,take-rows}.ts",
     ],
     tests: [
       "internal/import/{changes,commit,run,selection,timestamp-check,timestamps}.test.ts",

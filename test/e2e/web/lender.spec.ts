@@ -114,7 +114,7 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await importJobs(payroll, [main, side]);
     const page = await apply(visit, lender, main.papers);
     await signIn(page, side.reference);
-    await expectScreen(page, "two-jobs", "We have more than one record for you");
+    await expectScreen(page, "two-jobs", "We have to check your record first");
 
     await importJobs(payroll, [main, side], { addUp: true });
     await page.reload();

@@ -98,6 +98,9 @@ const REWORDED: readonly (readonly [files: string, before: string | RegExp, now:
   ["work/gifts.mapping.json", '"skip":["Failed","Refunded"]}', '"skip":["Failed","Refunded"],"public":true}'],
   ["expected/*.json", "there are plain letters only", "every letter is valid UTF-8"],
   ["expected/stv-certificate.json", /(?<="text": ?")seats=1/g, "winners=1"],
+  ["expected/*.json", / Guessed: .*?(?= To confirm it)/g, ""],
+  // An import ends missing people, so none are counted.
+  ["expected/*.json", /(?<="unconfirmed": ?\{\s*)"missing": ?0,?/g, ""],
   // An RPC URL may hold an API key, so only its host is printed.
   ["expected/*.json", /(?<="rpc": ?\[[^\]]*")http:\/\/([^/"]+)[^"]*/g, "$1"],
 ];

@@ -442,6 +442,7 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
           source: { format: "csv", path },
           mapping: {
             version: 1,
+            lists: "changes",
             subject: { column: "employee" },
             records: [{ attribute: "yearly income", value: { column: "income" }, ...period, budget: 1 }],
           },

@@ -12,9 +12,7 @@ export function describeUnconfirmed({
   sources,
 }: StateSummary["datasets"][number]): readonly string[] {
   const { expiring, expired, expiresAt, ending } = unconfirmed;
-  const files = sources.every((source) => source.name === "")
-    ? "a current export of everyone"
-    : "the current file of each late source";
+  const files = sources.length === 0 ? "a current export of everyone" : "the current file of each late source";
   const lines: string[] = [];
   if (expiresAt !== undefined)
     lines.push(
@@ -32,11 +30,14 @@ export function describeUnconfirmed({
 
 /** Lists a dataset's sources with their last imports, and the people whose jobs give no answers. */
 export function describeSources(
-  { sources, unsourced = 0, withheld }: StateSummary["datasets"][number],
+  { sources, defaultSource, unsourced = 0, withheld }: StateSummary["datasets"][number],
   maxAgeS: number = Number.POSITIVE_INFINITY,
 ): readonly string[] {
-  const lines = sources.map(({ name, asOf, importedAt, jobs, heldBack, attributes }) => {
-    const title = name === "" ? `Default source (${attributes.join(", ")})` : `Source ${name}`;
+  const titled = [
+    ...defaultSource.map((part) => ({ ...part, title: `Default source (${part.attributes.join(", ")})` })),
+    ...sources.map((source) => ({ ...source, title: `Source ${source.name}` })),
+  ];
+  const lines = titled.map(({ title, asOf, importedAt, jobs, heldBack }) => {
     const isExpired = jobs > 0 && Date.now() / 1_000 > asOf + maxAgeS;
     const remarks = `${heldBack > 0 ? `, ${heldBack} held back` : ""}${isExpired ? ", expired" : ""}`;
     return `${title}: ${jobs} ${jobs === 1 ? "job" : "jobs"} as of ${formatDay(asOf)}, imported on ${formatDay(importedAt)}${remarks}`;

@@ -18,7 +18,7 @@ export type ImportDay = {
  */
 export function findImportDay(
   source: ImportSource,
-  options: { readonly asOf?: string; readonly source?: string },
+  options: { readonly asOf?: string; readonly source?: string; readonly dryRun?: boolean },
   isChecked: boolean,
 ): ImportDay {
   if (options.asOf !== undefined) return { asOf: parseDay(options.asOf, "--as-of") };
@@ -33,6 +33,9 @@ export function findImportDay(
       { docsPath: "operate/import.md#scheduled-imports" },
     );
   }
+
+  if (options.dryRun === true)
+    return { asOf: formatDay(Date.now()), assumption: "As of today. To try another day, use --as-of." };
 
   const stats = statSync(source.path, { throwIfNoEntry: false });
   const asOf = formatDay(Math.min(stats?.mtimeMs ?? Date.now(), Date.now()));

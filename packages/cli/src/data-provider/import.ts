@@ -198,7 +198,10 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
 
   if (isGuess && isAsking)
     chosen = await confirmImport(context, reader, { ...chosen, lists: chosen.lists ?? "everyone" });
-  else if (isGuess) for (const line of describeMapping(chosen)) output.step(line);
+  else if (isGuess) {
+    for (const line of describeMapping(chosen)) output.step(line);
+    warn("Nobody confirmed this mapping. To confirm it, import once in a terminal without --yes.");
+  }
   if (assumption !== undefined) output.step(assumption);
 
   for (const end of new Set(chosen.year === undefined ? chosen.records.map(({ validUntil }) => validUntil) : []))

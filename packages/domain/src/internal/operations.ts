@@ -164,8 +164,10 @@ export type StateSummary = {
     /** Records that aren't in a tree yet. */
     readonly pending: number;
     readonly unconfirmed: Unconfirmed;
-    /** The default source has an empty name, and is listed for each of its attributes and scorecards. */
+    /** The named sources. */
     readonly sources: readonly SourceSummary[];
+    /** The default source, for each of its attributes and scorecards. Empty once everyone has moved out of it. */
+    readonly defaultSource: readonly Omit<SourceSummary, "name">[];
     /** Once an import has named a source: the people who are left in the default one. */
     readonly unsourced?: number;
     /** The first 1,000 people whose jobs give no answers. */
@@ -196,13 +198,11 @@ export function summarizeState(state: State, maxRecordAgeS?: number): StateSumma
 
   const describeSources = (dataset: Dataset) => {
     const all = listSources(state, dataset.id);
-    const unsourced = all.every(({ name }) => isDefault(name)) ? undefined : countUnsourced(state, dataset.id, now);
-    const sources = all.flatMap((source) => {
-      if (!isDefault(source.name)) return source;
-      return unsourced === 0 ? [] : { ...source, name: "" };
-    });
+    const sources = all.filter(({ name }) => !isDefault(name));
+    const unsourced = sources.length === 0 ? undefined : countUnsourced(state, dataset.id, now);
+    const defaultSource = all.flatMap(({ name, ...part }) => (isDefault(name) && unsourced !== 0 ? part : []));
     const withheld = listWithheld(stores, dataset, { now, maxAgeS: maxRecordAgeS }, MAX_WITHHELD);
-    return { sources, withheld, ...(unsourced === undefined ? {} : { unsourced }) };
+    return { sources, defaultSource, withheld, ...(unsourced === undefined ? {} : { unsourced }) };
   };
   return {
     datasets: readDatasets(state.db).map(({ id, dataset, definition }) => ({

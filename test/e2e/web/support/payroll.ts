@@ -51,7 +51,6 @@ export async function importJobs(access: StateAccess, jobs: readonly Job[], { ad
     ...access,
     source: { format: "json", path },
     mapping,
-    isNew: true,
     addUp,
     allowEnding: jobs.length,
   });

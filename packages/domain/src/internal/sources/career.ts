@@ -100,26 +100,21 @@ export function groupJobs(jobs: readonly Job[]): readonly (readonly Job[])[] {
   return [...Map.groupBy(jobs, ({ source }) => (isDefault(source) ? source : "")).values()];
 }
 
-/** A job in the default source may be the same as one in a named source, so the two never add up. */
+/** A job in the default source may be the same as one in a named source, so together they give no answers. */
 export function listUnsourced(jobs: readonly Job[]): readonly Hold[] {
-  const named = new Set(jobs.flatMap((job) => (isDefault(job.source) ? [] : job.attributes)));
+  const named = jobs.filter((job) => !isDefault(job.source));
   return jobs
-    .filter((job) => isDefault(job.source))
-    .flatMap((job) =>
-      job.attributes
-        .filter((attribute) => named.has(attribute))
-        .map((attribute) => ({ reason: "unsourced" as const, references: [toReference(job)], attribute })),
-    );
+    .filter((job) => isDefault(job.source) && named.some((other) => sharesAttribute(job, other)))
+    .map((job) => ({ reason: "unsourced", references: [toReference(job)] }));
 }
 
 /** Why the jobs that a person has at a time can't be added up. It reads no value, unless their sum is out of range. */
 export function listConflicts(definition: DatasetDefinition, career: Career, time: number): readonly Hold[] {
-  const current = listJobsAt(career, time);
   const isBlank = (jobs: readonly Job[]): boolean =>
     jobs.every((job) => isDefault(job.source) && listValuesAt(job, time).length === 0);
 
-  const groups = groupJobs(current).filter((jobs) => !isBlank(jobs));
-  return [...listUnsourced(current), ...groups.flatMap((jobs) => listGroupConflicts(definition, jobs, time))];
+  const groups = groupJobs(listJobsAt(career, time)).filter((jobs) => !isBlank(jobs));
+  return groups.flatMap((jobs) => listGroupConflicts(definition, jobs, time));
 }
 
 function listGroupConflicts(definition: DatasetDefinition, current: readonly Job[], time: number): readonly Hold[] {
@@ -148,8 +143,15 @@ function listGroupConflicts(definition: DatasetDefinition, current: readonly Job
   });
 }
 
-/** One record for each topic and period without a conflict: the sum of the jobs' values. */
-export function deriveRecords(definition: DatasetDefinition, career: Career): readonly WantedRecord[] {
+/**
+ * One record for each topic and period without a conflict: the sum of the jobs' values. The default source has records
+ * of its own, so that a while in both kinds of source splits no record, which would renew its budget.
+ */
+export function deriveRecords(definition: DatasetDefinition, { jobs }: Career): readonly WantedRecord[] {
+  return groupJobs(jobs).flatMap((group) => deriveSums(definition, { jobs: group, doubts: [] }));
+}
+
+function deriveSums(definition: DatasetDefinition, career: Career): readonly WantedRecord[] {
   const periods: { parts: readonly RecordBody[]; validFrom: number; validUntil: number; confirmedAt: number }[] = [];
 
   const times = listTurningPoints(career);
@@ -162,7 +164,7 @@ export function deriveRecords(definition: DatasetDefinition, career: Career): re
       const parts = group.map(({ body }) => body);
       if (listAttributeNames(definition, parts[0] as RecordBody).some((name) => blocked.has(name))) continue;
 
-      // Another topic's turning point must not split a record, which would renew its budget.
+      // Another topic's turning point must not split a record either.
       const earlier = periods.find((period) => period.validUntil + 1 === validFrom && isSameList(period.parts, parts));
       const confirmedAt = Math.min(...group.map(({ job }) => job.listedAt));
       if (earlier === undefined) periods.push({ parts, validFrom, validUntil, confirmedAt });

@@ -2,9 +2,9 @@
 // imported before their ID details were. Their jobs only add up under one of them.
 import { isSamePerson } from "../storage/subjects.ts";
 import type { Job } from "./career.ts";
+import type { Run } from "./findings.ts";
 import { isDefault } from "./names.ts";
 import type { Person } from "./people.ts";
-import type { Run } from "./take-rows.ts";
 
 /** Moves such jobs together if the file is to be added up, and otherwise notes their people. */
 export async function joinContracts(run: Run): Promise<void> {

@@ -13,6 +13,7 @@ import {
   PayrollService,
 } from "../../testing/payroll-service.ts";
 import { day, papers, payroll } from "../../testing/world.ts";
+import { applyRegistration } from "../operations.ts";
 
 const withLogin = { heading: "user", mapping: { columns: {}, login: { column: "user" } } };
 const renewed = { ...getPapers(1), documentNumber: "NEW 1" };
@@ -116,13 +117,15 @@ it("the operator can undo a settlement, swap two logins, and join a job to a new
 it("a take-over with a new passport keeps all of a person's references and codes together", async (t) => {
   const site = await ConsentSite.start(t);
   const service = new PayrollService(t, site.world);
+  for (const reference of ["A1", "B1"])
+    applyRegistration(service.state, { reference, papers: getPapers(1), codeLifeS: 60 });
   await service.take(
     undefined,
     [
       ["A1", 1, 100],
       ["B1", 1, 10],
     ],
-    { isNew: true, mapping: { lists: "changes" } },
+    { mapping: { lists: "changes" } },
   );
   const code = site.createCode("B1");
 

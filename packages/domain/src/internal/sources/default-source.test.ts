@@ -12,6 +12,7 @@ import {
   openEndedIncome,
   type PayRow,
   PayrollFiles,
+  withFirstDays,
 } from "../../testing/payroll-service.ts";
 import { day, income, payroll, startS } from "../../testing/world.ts";
 import { applyImport, applyRegistration, applyRename } from "../operations.ts";
@@ -48,12 +49,52 @@ describe("a file that names no source", () => {
 
     await assertCode(files.take(undefined, listStaff(8, 20)), "IMPORT_ENDS_MANY");
     await assert.rejects(files.take(undefined, strangers), /another employer's.*other people's ID details/);
+    await assert.rejects(files.take(undefined, strangers, { isNew: true }), /another employer's/);
     await assert.rejects(files.take(undefined, strangers, anonymous), /another employer's.*very different pay/);
     await assert.rejects(files.take(undefined, [["1", 1, 12]], changes), /another employer's.*--allow-ending 1/);
     assert.equal(files.read("1"), 100);
 
     await files.take(undefined, [["1", 1, 12]], { ...changes, allowEnding: 1 });
     assert.equal(files.read("1"), 12);
+  });
+
+  it("stops if it gives most numbers to other people after their jobs have ended", async (t) => {
+    const files = PayrollFiles.open(t);
+    await files.take(
+      undefined,
+      listStaff(2).map(([number, person]): PayRow => [number, person, 100, "2026-06-30"]),
+    );
+    const strangers = listStaff(2).map(([number], n): PayRow => [number, 20 + n, 100]);
+    await assert.rejects(files.take(undefined, strangers), /other people's ID details/);
+    await files.take(undefined, strangers, { isNew: ["1", "2"] });
+  });
+
+  it("stops if most of its amounts are empty", async (t) => {
+    const files = PayrollFiles.open(t);
+    await files.take(undefined, listStaff(3));
+    const empty = (count: number) =>
+      listStaff(3).map(([number, person], n): PayRow => [number, person, n < count ? "" : 100]);
+    await assertCode(files.take(undefined, empty(2)), "IMPORT_ENDS_MANY");
+    await files.take(undefined, empty(1));
+    assert.deepEqual(readAll(files, "1", "2"), ["none", 100]);
+  });
+
+  it("doesn't split the record of someone who was in a named source all along", async (t) => {
+    const files = PayrollFiles.open(t);
+    await files.take("a", listStaff(1));
+    await files.take(undefined, listStaff(3));
+    files.settle("ended", "1");
+    assert.deepEqual(files.listRecords("a/1"), ["100 2026-01-01 9999-12-31"]);
+  });
+
+  it("keeps today's pay if it only announces a later raise", async (t) => {
+    const files = PayrollFiles.open(t);
+    await files.take(undefined, listStaff(1));
+    await files.take(undefined, [["1", 1, 120, "2027-01-01"]], {
+      ...withFirstDays,
+      mapping: { ...withFirstDays.mapping, ...changes.mapping },
+    });
+    assert.deepEqual(files.listRecords("1"), ["100 2026-01-01 2026-12-31", "120 2027-01-01 9999-12-31"]);
   });
 
   it("stops if most of its people have a job with its attribute in a named source", async (t) => {
@@ -188,7 +229,7 @@ describe("one person's references", () => {
 
   it("add up on request, at once, and stay so until one of them ends", async (t) => {
     const files = PayrollFiles.open(t);
-    await files.take(undefined, rows, { heading: "team" });
+    await files.take(undefined, rows, { isNew: true });
     assert.equal(files.read("A"), "rehire");
 
     await files.take(undefined, rows, { heading: "team", addUp: true });
@@ -211,6 +252,21 @@ describe("one person's references", () => {
     await files.take(undefined, rows, anonymous);
     assert.deepEqual([...readAll(files, "A", "B"), signsIn(files, "A")], [110, 110, 2]);
   });
+});
+
+it("an earlier year's file brings back neither an old passport nor an old departure", async (t) => {
+  const files = PayrollFiles.open(t, payrollHistory);
+  await files.take(undefined, listStaff(2));
+  const rows: PayRow[] = [
+    ["1", { ...getPapers(1), documentNumber: "OLD 1" }, 80],
+    ["2", 2, 80, "2024-06-30"],
+  ];
+  await files.take(undefined, rows, {
+    mapping: { records: [{ ...openEndedIncome, validFrom: "2024-01-01", validUntil: "2024-12-31" }] },
+  });
+
+  assert.deepEqual(createSubjects(files.state).byReference("1")?.papers, getPapers(1));
+  assert.deepEqual(files.listRecords("2"), ["80 2024-01-01 2024-06-30", "100 2026-01-01 9999-12-31"]);
 });
 
 it("an earlier year's file adds history, in any order, and ends nobody", async (t) => {

@@ -22,10 +22,10 @@ it("up to five people or a tenth may leave at once, but never most, unless that 
   }
 });
 
-function isRefused(evidence: Partial<Evidence>, settings: object = {}, ending = 0): boolean {
+function isRefused(evidence: Partial<Evidence>, settings: object = {}, ending = 0, numbers = 4): boolean {
   const input = { mapping: { papers: {} }, ...settings } as Import;
   try {
-    requireOwnFile(input, { twins: new Map(), known: 0, mismatched: 0, factors: [], ...evidence }, 4, ending);
+    requireOwnFile(input, { twins: new Map(), known: 0, mismatched: 0, factors: [], ...evidence }, numbers, ending);
     return false;
   } catch (error) {
     assert.match(`${error}`, /another employer/);
@@ -47,6 +47,11 @@ it("a file is another employer's if most known numbers end, or get other ID deta
 
   const allow = (allowEnding: number) => isRefused({ known: 3, mismatched: 2 }, { allowEnding });
   assert.deepEqual([allow(1), allow(2)], [true, false]);
+});
+
+it("one such change is enough in a file of mostly new numbers", () => {
+  const refuses = (numbers: number) => isRefused({ known: 4, factors: [3] }, {}, 0, numbers);
+  assert.deepEqual([refuses(9), refuses(10)], [false, true]);
 });
 
 it("without ID details, a quarter more or less for most of a staff is enough", () => {

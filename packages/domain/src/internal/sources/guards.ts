@@ -60,7 +60,7 @@ export function requireFewEnding(
   throw new FatalError(
     "IMPORT_ENDS_MANY",
     "Nothing was imported, because that would end unusually many records. " +
-      `${ending} ${ending === 1 ? "person has" : "people have"} no row in this file: ${oneLine(listFirst(references))}. ` +
+      `${ending} ${ending === 1 ? "person has" : "people have"} no row or no value in this file: ${oneLine(listFirst(references))}. ` +
       `If it's another employer's, import it with --source and ${sourceName === undefined ? "their" : "that"} name. ` +
       "If it covers only some people, repeat with --lists changes. Otherwise check that the export is complete, " +
       `and if they have left, repeat with --allow-ending ${ending}.`,
@@ -92,11 +92,13 @@ export function requireOwnFile(
             `count twice. Import it with --source ${twin}, or add --new if these are second jobs`,
     );
 
-  const isByPayAlone = mapping.papers === undefined && known + ending > USUAL.few;
+  const isByPayAlone = mapping.papers === undefined && Math.max(known + ending, numbers) > USUAL.few;
   const jumps = factors.filter((factor) => factor > MAX_FACTOR[isByPayAlone ? "withoutIdentity" : "usual"]).length;
   const foreign = mismatched + jumps + ending;
+  const isMostlyNew = numbers - known > Math.max(known, USUAL.few);
   // One row with other ID details is a mistake, which only holds that row back.
-  if (foreign * 2 <= known + ending || (jumps === 0 && mismatched < 2) || foreign <= allowEnding) return;
+  const isSuspect = (jumps > 0 || mismatched > 1) && (foreign * 2 > known + ending || isMostlyNew);
+  if (!isSuspect || foreign <= allowEnding) return;
 
   throw invalid(
     `This file looks like another employer's: ${foreign} of the ${known + ending} numbers on file would ${ending > 0 ? "end, or " : ""}get ` +

@@ -83,9 +83,7 @@ export function readHolds(
   const careers = group.flatMap(({ id }) => (id === subject.id && own) || (stores.careers.of(id, dataset.id) ?? []));
 
   const jobs = careers.flatMap((career) => listJobsAt(career, times.asOf));
-  const unsourced = listUnsourced(jobs).map(({ reason, references }) => ({ reason, references }));
-  const holds = careers.flatMap((career) => listHolds(dataset.definition, career, times));
-  return [...unsourced, ...holds.filter(({ reason }) => reason !== "unsourced")];
+  return [...listUnsourced(jobs), ...careers.flatMap((career) => listHolds(dataset.definition, career, times))];
 }
 
 /** Finds the reason why a statement about a person gets no answer, if their jobs give one. */

@@ -28,7 +28,7 @@ export type SourceFile = {
 
 const DAY_S = 86_400;
 /** An export that doesn't mark leavers still has them in the month of their last pay. */
-const SHORTEST_MONTH_S = 28 * DAY_S;
+export const SHORTEST_MONTH_S: number = 28 * DAY_S;
 /** After a longer gap between two files, the person may have left and come back. */
 const MAX_GAP_S = 45 * DAY_S;
 
@@ -51,21 +51,26 @@ export function listJob(file: SourceFile, earlier: Job | undefined, rows: readon
   const [{ reference: number, login, papers = earlier?.papers }] = rows as [MappedRow];
   const listed = rows.flatMap(({ records }) => records);
 
-  if (earlier !== undefined && !file.listsEveryone && rows.every(({ leftAt }) => leftAt === undefined)) {
+  const isChange = earlier !== undefined && !file.listsEveryone;
+  // A departure before their last listing is history too, since they came back.
+  if (isChange && file.isPast && rows.every(({ leftAt }) => leftAt === undefined || leftAt < earlier.listedAt))
+    return addPast(earlier, listed);
+
+  if (isChange && rows.every(({ leftAt }) => leftAt === undefined)) {
     // A file of changes may fill in only one of its attributes.
     if (listed.length === 0 && isDefault(source)) return { ...earlier, papers };
 
     const isHistory = listed.length > 0 && listed.every(({ validUntil }) => validUntil < earlier.listedAt);
-    if (file.isPast || (definition.history && isHistory)) return addPast(earlier, listed);
+    if (definition.history && isHistory) return addPast(earlier, listed);
   }
 
   const lastKnown = file.isPast ? Math.max(0, ...listed.map(({ validUntil }) => validUntil)) : NO_END;
   const endsAt = Math.max(...rows.map(({ leftAt }) => leftAt ?? lastKnown));
 
-  // A row with next month's raise doesn't end this month's pay.
+  // A row with next month's raise doesn't end this month's pay, and in the default source's changes, nor does a later one.
   const firstListed = listed.length === 0 ? asOf : Math.min(...listed.map(({ validFrom }) => validFrom));
   const begun = earlier?.values.filter(({ validFrom }) => validFrom <= asOf) ?? [];
-  const isContinued = listed.length > 0 && firstListed <= asOf + MAX_GAP_S;
+  const isContinued = listed.length > 0 && (firstListed <= asOf + MAX_GAP_S || (isChange && isDefault(source)));
   const replacedAfter = isContinued ? firstListed - 1 : Math.min(asOf - 1, getLastPastSecond(now));
   const values = [...endValues(begun, Math.min(replacedAfter, endsAt)), ...listed];
 

@@ -48,7 +48,7 @@ function toPeople(all: readonly Person[]): People {
 
 function toMatching(all: readonly Person[], changes: Partial<Matching> = {}): Matching {
   const no = (): boolean => false;
-  const flags = { addUp: false, takeOver: false, isListed: no, isNew: no, hasNewPapers: no };
+  const flags = { addUp: false, takeOver: false, isListed: no, isNew: no, mayResemble: no, hasNewPapers: no };
   return { people: toPeople(all), source: "a", now: NOW, ...flags, ...changes };
 }
 

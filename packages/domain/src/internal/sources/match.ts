@@ -21,6 +21,8 @@ export type Matching = {
   isListed(number: string): boolean;
   /** A number that's new although its person is known, or that was given to someone else. */
   isNew(number: string): boolean;
+  /** A new number that may look like a known one, or replace its person's earlier one. */
+  mayResemble(number: string): boolean;
   /** A number that's the same person's, although the ID details differ. */
   hasNewPapers(number: string): boolean;
 };
@@ -165,7 +167,7 @@ function matchUnknown(matching: Matching, rows: readonly MappedRow[]): Match | M
   const [{ reference: number, papers }] = rows as [MappedRow];
   if (papers === undefined) {
     // A spreadsheet may have dropped the number's zeros.
-    const similar = matching.isNew(number) ? undefined : people.near(number);
+    const similar = matching.mayResemble(number) ? undefined : people.near(number);
     const isLookalike = similar?.jobs.some((job) => isDefault(job.source)) || similar?.subject.isSourced === undefined;
     return similar && isLookalike ? { doubt: "similar", others: [similar] } : { person: undefined };
   }
@@ -186,9 +188,9 @@ function matchUnknown(matching: Matching, rows: readonly MappedRow[]): Match | M
 
   const own = person.jobs.filter((job) => shareNumbers(job.source, source));
   const siblings = own.filter((job) => job.number !== number);
-  const isContract = matching.addUp && siblings.some((job) => matching.isListed(job.number));
-  if (siblings.length > 0 && !isContract && !matching.isNew(number))
-    return { doubt: "rehire", owner: person, others: [] };
+  const isListedTwice = siblings.some((job) => matching.isListed(job.number));
+  const isConfirmed = matching.isNew(number) || (isListedTwice ? matching.addUp : matching.mayResemble(number));
+  if (siblings.length > 0 && !isConfirmed) return { doubt: "rehire", owner: person, others: [] };
 
   return { person, job: own.find((job) => job.number === number) };
 }

@@ -164,8 +164,8 @@ describe("a source's file", () => {
 
     const command = files.write("a", listStaff(3));
     await planImport({ ...command, state, dataset: createDataset(), now, pacer: { isDue: () => true, pause } });
-    // Rows are read and then matched. People are loaded and then checked for a row.
-    assert.equal(pause.mock.callCount(), 2 * 3 + 2 * 2);
+    // Rows are read, matched and checked for conflicts. People are loaded and then checked for a row.
+    assert.equal(pause.mock.callCount(), 3 * 3 + 2 * 2);
   });
 
   it("leaves the ID details of a record without a source alone", async (t) => {
@@ -292,11 +292,19 @@ describe("a take-over", () => {
     assert.deepEqual(files.listRecords("1"), ["1 2026-01-01 9999-12-31", "50 2026-01-01 9999-12-31"]);
   });
 
+  it("stops for a file that's a month older than the default source's", async (t) => {
+    const files = PayrollFiles.open(t);
+    await files.take(undefined, listStaff(1));
+    const takeAt = (days: number) => files.take("a", listStaff(1), { ...takeOver, asOf: day(startS - days * 86_400) });
+    await assert.rejects(takeAt(28), /older than the last one/);
+    await takeAt(27);
+  });
+
   it("keeps history up to the job's first day, or to the file's if the row is blank", async (t) => {
     const files = PayrollFiles.open(t, payrollHistory);
     await files.take(undefined, listStaff(2));
     files.wait(30);
-    const options = { ...withFirstDays, ...takeOver, asOf: "2026-08-01" };
+    const options = { ...withFirstDays, ...takeOver, asOf: "2026-09-01" };
     await files.take(
       "a",
       [
@@ -307,7 +315,7 @@ describe("a take-over", () => {
     );
 
     assert.deepEqual(files.listRecords("1"), ["100 2026-01-01 2026-06-30", "200 2026-07-01 9999-12-31"]);
-    assert.deepEqual(files.listRecords("2"), ["100 2026-01-01 2026-07-31"]);
+    assert.deepEqual(files.listRecords("2"), ["100 2026-01-01 2026-08-31"]);
   });
 
   it("corrects the ID details of all of a person's references, but only with their first job", async (t) => {

@@ -7,11 +7,12 @@ import { listSources, saveSource } from "../storage/sources.ts";
 import type { Job } from "./career.ts";
 import { joinContracts } from "./contracts.ts";
 import { describeFile } from "./file.ts";
+import { noteConflicts, type Run } from "./findings.ts";
 import { requireFewEnding, requireFewInvalid, requireOwnFile } from "./guards.ts";
 import { endJob, getLastPastSecond, hasValueFrom, isAboutPast, type SourceFile } from "./jobs.ts";
 import { isDefault, toReference } from "./names.ts";
 import { openPeople, type Person, replaceJob } from "./people.ts";
-import { type Run, takeRows } from "./take-rows.ts";
+import { takeRows } from "./take-rows.ts";
 import { createTally, toReport } from "./tally.ts";
 
 /** An import that was worked out, and has changed nothing yet. */
@@ -59,8 +60,9 @@ export async function planImport(input: Import): Promise<PlannedImport> {
   }
   const kept = await endMissingJobs(run, members);
   requireOwnFile(input, run.evidence, byNumber.size, run.noted.ended.size);
-  requireFewEnding(input, [...run.noted.ended], run.jobs.staying + new Set(kept.map(toReference)).size);
+  requireFewEnding(input, [...run.noted.ended, ...run.emptied], run.jobs.staying + new Set(kept.map(toReference)).size);
   if (isDefault(run.source)) await joinContracts(run);
+  await noteConflicts(run);
 
   const counts = { importedAt: now, heldBack: run.heldBack.length };
   return {
@@ -80,6 +82,7 @@ export async function planImport(input: Import): Promise<PlannedImport> {
 
 function startRun(input: Import, files: readonly SourceFile[], byNumber: RowsByNumber, hasOtherKind: boolean): Run {
   const { state, dataset, now, sourceName, isNew = false } = input;
+  const isNamed = createNumberTest(typeof isNew === "boolean" ? [] : isNew, sourceName);
 
   return {
     input,
@@ -90,12 +93,16 @@ function startRun(input: Import, files: readonly SourceFile[], byNumber: RowsByN
     addUp: input.addUp === true,
     takeOver: input.takeOver === true,
     isListed: (number) => byNumber.has(number),
-    isNew: typeof isNew === "boolean" ? () => isNew : createNumberTest(isNew, sourceName),
+    // Nothing says whose file the default source gets, so only a number that's named goes to someone else, or adds a job.
+    isNew: (number) => isNamed(number) || (isNew === true && sourceName !== undefined),
+    mayResemble: (number) => isNamed(number) || isNew === true,
     hasNewPapers: createNumberTest(input.newPapers, sourceName),
     hasOtherKind,
     ...createTally(),
     evidence: { twins: new Map(), known: 0, mismatched: 0, factors: [] },
     jobs: { current: 0, staying: 0, withValue: 0 },
+    emptied: [],
+    taken: new Map(),
   };
 }
 

@@ -2,31 +2,18 @@
 import { isDeepStrictEqual } from "node:util";
 import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { InvalidRow, MappedRow } from "../import/mapper.ts";
-import type { Import } from "../import/report.ts";
 import { differingParts } from "../storage/subjects.ts";
-import { type Job, listConflicts, sharesAttribute } from "./career.ts";
-import { type Evidence, getPayFactor } from "./guards.ts";
+import { type Job, sharesAttribute } from "./career.ts";
+import { invalid } from "./file.ts";
+import { countJobs, countMismatch, countTwins, type Run } from "./findings.ts";
 import { toWithheld } from "./holds.ts";
-import { endJob, hasValueFrom, isLasting, listJob, type SourceFile } from "./jobs.ts";
-import { doubtRows, type Former, findFormer, type Match, type Matching, type Mismatch, matchRows } from "./match.ts";
+import { endJob, listJob, SHORTEST_MONTH_S, type SourceFile } from "./jobs.ts";
+import { doubtRows, type Former, findFormer, type Match, type Mismatch, matchRows } from "./match.ts";
 import { isDefault, listDefaultParts, shareNumbers, toReference } from "./names.ts";
 import { type Person, replaceJob } from "./people.ts";
-import { countValues, noteLowerValue, noteNewPapers, type Tally } from "./tally.ts";
+import { countValues, noteLowerValue, noteNewPapers } from "./tally.ts";
 
 type SourceRow = MappedRow | InvalidRow;
-
-/** One import's state. */
-export type Run = Matching &
-  Tally & {
-    readonly input: Import;
-    /** One for a named source, or one for each mapped part of the default source. */
-    readonly files: readonly SourceFile[];
-    /** Whether the dataset has named sources, if this is the default one, or the other way round. */
-    readonly hasOtherKind: boolean;
-    readonly evidence: Evidence;
-    /** The current numbers in this file, how many of them were known, and how many have a value for today or later. */
-    readonly jobs: { current: number; staying: number; withValue: number };
-  };
 
 /** Takes all rows with one number. */
 export function takeRows(run: Run, number: string, rows: readonly SourceRow[]): void {
@@ -37,30 +24,11 @@ export function takeRows(run: Run, number: string, rows: readonly SourceRow[]): 
   else takeJobs(run, match, valid);
 }
 
-function countTwins(
-  { people, source, now, evidence }: Run,
-  number: string,
-  papers: IdentityDocument | undefined,
-): void {
-  if (papers === undefined || isDefault(source)) return;
-
-  for (const job of people.byIdentity(papers).flatMap(({ jobs }) => jobs))
-    if (job.source !== source && !isDefault(job.source) && job.number === number && isLasting(job, now))
-      addTwin(evidence, job.source);
-}
-
-function addTwin({ twins }: Evidence, source: string): void {
-  twins.set(source, (twins.get(source) ?? 0) + 1);
-}
-
 function holdBack(run: Run, mismatch: Mismatch, number: string, rows: readonly SourceRow[]): void {
-  const { people, source, evidence } = run;
+  const { people, source } = run;
   const { doubt: kind, owner, others } = mismatch;
   const reference = toReference({ source, number });
-  if (kind === "identity") {
-    evidence.known += 1;
-    evidence.mismatched += 1;
-  }
+  if (kind === "identity") countMismatch(run);
 
   // Someone who is new here may have a job in a later source, which mustn't answer alone.
   const strangers: Person[] = [];
@@ -101,14 +69,17 @@ function takeJobs(run: Run, match: Match, rows: readonly MappedRow[]): void {
   const former = run.takeOver ? findFormer(people, rows) : undefined;
   const person = found ?? people.add(reference, papers);
   if (found === undefined) run.counts.subjects += 1;
-  if (replaced !== undefined)
+  if (replaced !== undefined) {
     endJobs(run, replaced, (job) => job.number === number && shareNumbers(job.source, source));
+    if (isDefault(source) && !run.isNew(number)) countMismatch(run);
+  }
 
   // Only a change in this source corrects their details, or two sources would undo each other's every month.
   const last = run.files.map(findEarlier).find((job) => job !== undefined);
   const isFirstNamed = former !== undefined && person.jobs.every((job) => isDefault(job.source));
   const isCorrection = last ? !isDeepStrictEqual(last.papers, papers) : match.isByNumber === true || isFirstNamed;
-  if (papers !== undefined && isCorrection) correctPapers(run, person, reference, papers);
+  const isPast = run.files.some((file) => file.isPast);
+  if (papers !== undefined && isCorrection && !isPast) correctPapers(run, person, reference, papers);
   if (login !== undefined) people.addLogin(person, login);
   if (run.takeOver) dropDefaultDoubts(run, person, [number, login]);
 
@@ -119,14 +90,9 @@ function takeJobs(run: Run, match: Match, rows: readonly MappedRow[]): void {
     const job = former === undefined ? listed : takeOver(run, former, person, listed);
     replaceJob(person, earlier, job);
     countValues(run, earlier, job, own, now);
-    return { earlier, job };
+    return { earlier, job, isBlank: own.every(({ records }) => records.length === 0) };
   });
-  countJobs(run, listings);
-  noteHolds(
-    run,
-    person,
-    listings.map(({ job }) => job),
-  );
+  countJobs(run, person, listings);
 }
 
 function selectTopic(row: MappedRow, topic: bigint | undefined): MappedRow {
@@ -146,6 +112,13 @@ function takeOver(run: Run, former: Former, person: Person, job: Job): Job {
     isDefault(old.source) && old.number === former.number && sharesAttribute(old, job);
   const ended = endJobs(run, former.person, isReplaced, job.startsAt);
   run.people.writeTogether([former.person, person]);
+
+  // The default source may only know the day of an import, which is later than that of its file.
+  if (ended.some(({ listedAt }) => listedAt - job.listedAt >= SHORTEST_MONTH_S))
+    throw invalid(
+      "This file is older than the last one that listed its people in the default source. It would bring leavers " +
+        "back. Take them over with this employer's latest file",
+    );
 
   noteLowerValue(run, job, ended, run.now);
   return { ...job, formerReference: former.number };
@@ -168,49 +141,4 @@ function correctPapers(run: Run, person: Person, reference: string, papers: Iden
 
   run.people.correctPapers(person, papers);
   noteNewPapers(run, person, reference, parts);
-}
-
-function countJobs(run: Run, listings: readonly { earlier: Job | undefined; job: Job }[]): void {
-  const { jobs, evidence, source, now } = run;
-  const current = listings.filter(({ job }) => job.endsAt >= now);
-  if (current.length > 0) jobs.current += 1;
-  if (current.some(({ earlier }) => earlier !== undefined)) jobs.staying += 1;
-  if (listings.some(({ job }) => hasValueFrom(job, now))) jobs.withValue += 1;
-  if (!listings.some(({ earlier }) => earlier !== undefined && isLasting(earlier, now))) return;
-
-  evidence.known += 1;
-  // A source's name says whose file it is.
-  if (!isDefault(source)) return;
-
-  const { definition } = run.input.dataset;
-  const factors = listings.flatMap(
-    ({ earlier, job }) => (earlier && getPayFactor(definition, earlier, job, now)) ?? [],
-  );
-  if (factors.length > 0) evidence.factors.push(Math.max(...factors));
-  if (factors.length > 0 && run.addUp && run.input.mapping.lists === "changes")
-    run.noted.replaced.add(toReference((listings[0] as { job: Job }).job));
-}
-
-/** Notes the jobs whose person will get no answers. */
-function noteHolds(run: Run, person: Person, listed: readonly Job[]): void {
-  const { people, files, now, noted, isListed } = run;
-  const [job] = listed as [Job];
-  const reference = toReference(job);
-
-  // Their job under an old number ends with this file.
-  const isLeaving = (other: Job): boolean =>
-    !isListed(other.number) && files.some(({ source, listsEveryone }) => source === other.source && listsEveryone);
-  const jobs = person.jobs.filter((other) => !isLeaving(other));
-  const conflicts = listConflicts(run.input.dataset.definition, { jobs, doubts: [] }, now);
-  if (conflicts.some(({ reason }) => reason !== "unsourced")) noted.conflicting.add(reference);
-  if (!run.hasOtherKind || person.isNew || job.endsAt < now) return;
-
-  const group = new Set([person, ...(job.papers ? people.byIdentity(job.papers) : people.listGroup(person))]);
-  const isRival = (other: Job): boolean =>
-    isDefault(other.source) !== isDefault(job.source) &&
-    other.endsAt >= now &&
-    listed.some((one) => sharesAttribute(one, other));
-  const rivals = [...group].flatMap((each) => each.jobs.filter(isRival));
-  if (rivals.length > 0) noted.unsourced.add(reference);
-  if (rivals[0] !== undefined && isDefault(job.source)) addTwin(run.evidence, rivals[0].source);
 }

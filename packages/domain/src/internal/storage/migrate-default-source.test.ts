@@ -55,8 +55,8 @@ it("leaves and hosted copies stay, so that consents do, and a second run changes
 
 it("each attribute keeps the date of its last import, and the mapping's last day is still announced", async (t) => {
   const files = upgrade(t);
-  const sources = files.status().sources.map(({ name, attributes, asOf }) => `${name} ${attributes} ${day(asOf)}`);
-  assert.deepEqual(sources.slice(0, 2), [" income 2026-09-21", " debt,score 2026-10-11"]);
+  const parts = files.status().defaultSource.map(({ attributes, asOf }) => `${attributes} ${day(asOf)}`);
+  assert.deepEqual(parts, ["income 2026-09-21", "debt,score 2026-10-11"]);
   await assert.rejects(files.take(undefined, listStaff(1), { asOf: "2026-09-20" }), /older/);
 
   files.wait(41);
@@ -67,8 +67,8 @@ it("each attribute keeps the date of its last import, and the mapping's last day
 it("the next import ends the leavers whom 0.6.0 kept, and leaves erased people out", async (t) => {
   const files = upgrade(t);
   const rows: PayRow[] = [...listStaff(2), ...listStaff(1, 5), ["A", 10, 101], ["B", 10, 11], ["E", 12, 100]];
-  const { ended, subjects } = await files.take(undefined, rows, { heading: "team", allowEnding: 5 });
-  assert.deepEqual([ended, subjects], [5, 0]);
+  const { ended, subjects, notes } = await files.take(undefined, rows, { heading: "team", allowEnding: 5 });
+  assert.deepEqual([ended, subjects, /no answers/.test(`${notes}`)], [5, 0, false]);
   assert.deepEqual(readAll(files, "1 3 4 5 B C E"), [100, 5, "none", "unknown", 112, 100, 100]);
 });
 
