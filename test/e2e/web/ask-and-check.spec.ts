@@ -90,6 +90,8 @@ test("a question gets from the form to a checked receipt, with an applicant who 
   await checkScreen(page, "list");
   await page.getByRole("link", { name: WORDS }).click();
 
+  // This renews the applicant's session, which ends after two idle minutes.
+  await applicant.page.reload();
   await expect(applicant.page.getByText("131,313 USD")).toBeVisible();
   await checkScreen(applicant.page, "5-review");
   await applicant.page.getByRole("button", { name: "I agree" }).click();
