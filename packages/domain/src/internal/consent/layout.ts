@@ -58,8 +58,11 @@ export const STYLE_SOURCE: string = toSource(STYLE);
 /** Allows the scripts there. */
 export const SCRIPT_SOURCES: string = [SESSION_SCRIPT, CODE_SCRIPT].map(toSource).join(" ");
 
+/** The compiler rewrites a tagged template that holds this tag, with a helper that the build refuses. */
+const SCRIPT_END: Html = { markup: "</script>" };
+
 /** Goes on the screen that asks for a code. */
-export const CODE_GUARD: Html = html`<script>${{ markup: CODE_SCRIPT }}</script>`;
+export const CODE_GUARD: Html = html`<script>${{ markup: CODE_SCRIPT }}${SCRIPT_END}`;
 
 /** A screen's parts. The first action is the main one, and all of them stay in view. */
 export type Content = { readonly title: string; readonly body: Html; readonly actions: readonly Part[] };
@@ -80,7 +83,7 @@ export function renderPage(frame: Frame, { title, body, actions }: Content): str
   const { provider, language, view, signedInAs, idleWarning, links } = frame;
   const guard =
     view &&
-    html`<script data-view="${view}">${{ markup: SESSION_SCRIPT }}</script>
+    html`<script data-view="${view}">${{ markup: SESSION_SCRIPT }}${SCRIPT_END}
 <noscript><meta http-equiv="refresh" content="${`${IDLE_LIMIT_S}`}; url=?left=${view}"></noscript>`;
 
   return html`<!doctype html>
