@@ -39,7 +39,7 @@ describe("a file that lists everyone", () => {
     assert.deepEqual((await world.records()).records, []);
     assert.equal((await importPay(world, pay, everyone)).ended, undefined);
 
-    await importPay(world, { E1: 52_000, E2: 1 }, everyone);
+    assert.match(`${(await importPay(world, { E1: 52_000, E2: 1 }, everyone)).notes}`, /get answers again: E1\./);
     world.publish();
     await world.quote();
     assert.equal((await world.records()).records[0]?.used, 2);

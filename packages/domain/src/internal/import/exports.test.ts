@@ -418,6 +418,7 @@ it("warns about a wrong total, empty values, rows inside a cell and missing peop
         account,
         source: { ...source, ...overrides },
         mapping: { ...mapping, ignore: ["note"] },
+        allowEnding: 2,
       } as const;
       return (await importRecords(order)).notes?.join("\n") ?? "";
     };

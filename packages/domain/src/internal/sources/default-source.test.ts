@@ -87,6 +87,13 @@ describe("a file that names no source", () => {
     assert.deepEqual(files.listRecords("a/1"), ["100 2026-01-01 9999-12-31"]);
   });
 
+  it("keeps a record that has run out, unless its person has left", async (t) => {
+    const files = PayrollFiles.open(t);
+    const lapsed = { mapping: { records: [{ ...openEndedIncome, validUntil: "2026-06-30" }] } };
+    await files.take(undefined, [...listStaff(1), ["2", 2, 100, "2026-06-30"]], lapsed);
+    assert.deepEqual([files.listRecords("1"), files.listRecords("2")], [["100 2026-01-01 2026-06-30"], []]);
+  });
+
   it("keeps today's pay if it only announces a later raise", async (t) => {
     const files = PayrollFiles.open(t);
     await files.take(undefined, listStaff(1));

@@ -52,9 +52,13 @@ export function countJobs(run: Run, person: Person, listings: readonly Listing[]
   const current = listings.filter(({ job }) => job.endsAt >= now);
   const isEmptied = ({ earlier, job, isBlank }: Listing): boolean =>
     isBlank && earlier !== undefined && hasValueFrom(earlier, now) && !hasValueFrom(job, now);
+  // A migrated job ends with its values, which is no departure.
+  const hasReturned = ({ earlier }: Listing): boolean =>
+    earlier !== undefined && earlier.endsAt < now && !hasValueFrom(earlier, earlier.endsAt);
 
   run.taken.set(person, reference);
   if (current.length > 0) jobs.current += 1;
+  if (current.some(hasReturned)) run.noted.returned.add(reference);
   if (listings.some(({ job }) => hasValueFrom(job, now))) jobs.withValue += 1;
   if (isDefault(source) && current.some(isEmptied)) run.emptied.push(reference);
   else if (current.some(({ earlier }) => earlier !== undefined)) jobs.staying += 1;

@@ -72,7 +72,10 @@ export function listJob(file: SourceFile, earlier: Job | undefined, rows: readon
   const begun = earlier?.values.filter(({ validFrom }) => validFrom <= asOf) ?? [];
   const isContinued = listed.length > 0 && (firstListed <= asOf + MAX_GAP_S || (isChange && isDefault(source)));
   const replacedAfter = isContinued ? firstListed - 1 : Math.min(asOf - 1, getLastPastSecond(now));
-  const values = [...endValues(begun, Math.min(replacedAfter, endsAt)), ...listed];
+  const kept = endValues(begun, Math.min(replacedAfter, endsAt));
+  // Someone who hasn't left can then see that their record has run out.
+  const keepsLapsed = isDefault(source) && endsAt === NO_END && listed.every(({ validUntil }) => validUntil < now);
+  const values = [...dropPast(definition, kept, now), ...(keepsLapsed ? listed : dropPast(definition, listed, now))];
 
   const hadBegun =
     earlier !== undefined &&
@@ -93,7 +96,7 @@ export function listJob(file: SourceFile, earlier: Job | undefined, rows: readon
     login,
     formerReference: earlier?.formerReference,
     attributes,
-    values: dropPast(definition, values, now),
+    values,
     startsAt,
     endsAt,
     since: isUnbroken ? lasting.since : Math.max(asOf, knownStart),

@@ -8,7 +8,7 @@ import type { Job, JobValue } from "./career.ts";
 import { toReference } from "./names.ts";
 import type { Person } from "./people.ts";
 
-type Note = "ended" | "settled" | "conflicting" | "several" | "unsourced" | "lower" | "replaced";
+type Note = "ended" | "returned" | "settled" | "conflicting" | "several" | "unsourced" | "lower" | "replaced";
 
 /** What an import has found so far. */
 export type Tally = {
@@ -22,6 +22,7 @@ export type Tally = {
 
 const NOTES: Readonly<Record<Note, (list: string) => string>> = {
   ended: (list) => `These people have no row in this file, so their jobs end: ${list}.`,
+  returned: (list) => `These people had left, and get answers again: ${list}. Is this file up to date?`,
   settled: (list) =>
     `These jobs were settled as ended since this file's day, so their rows were skipped: ${list}. ` +
     "If that was a mistake, import the file again with --new and their numbers.",
@@ -51,6 +52,7 @@ export function createTally(): Tally {
     toEnrol: [],
     noted: {
       ended: new Set(),
+      returned: new Set(),
       settled: new Set(),
       conflicting: new Set(),
       several: new Set(),
