@@ -76,7 +76,8 @@ async function findProblem(
     if (!("attribute" in record)) continue;
     const { attribute, value } = record;
     if (value.column === "") {
-      const amounts = listAmountColumns(counts, mapping).map((column) => `"${column}"`);
+      const getNumber = (column: string): number => counts.columns.findIndex(({ name }) => name === column) + 1;
+      const amounts = listAmountColumns(counts, mapping).map((column) => `${getNumber(column)} "${column}"`);
       const offer = amounts.length === 0 ? "" : ` Columns with amounts: ${amounts.join(", ")}.`;
       return `No column is "${attribute}".${offer} Choose one.`;
     }

@@ -19,12 +19,16 @@ import { settle } from "./settle.ts";
 const today = new Date().toISOString().slice(0, 10);
 
 /** Creates a data provider without records, and captures its commands' output. */
-async function createDataProviderFixture(t: TestContext, settings: { maxRecordAgeS?: number } = {}) {
+async function createDataProviderFixture(
+  t: TestContext,
+  settings: { maxRecordAgeS?: number } = {},
+  names = ["income"],
+) {
   const home = mkdtempSync(join(tmpdir(), "quorate-import-"));
   t.after(() => rmSync(home, { recursive: true }));
   const account = keyAccountFrom(testHash(1));
   const provider = testAddress(1);
-  const attributes = [{ name: "income", unit: "EUR", scale: 2, signed: false, description: "" }];
+  const attributes = names.map((name) => ({ name, unit: "EUR", scale: 2, signed: false, description: "" }));
   const definition = { version: 1, name: "payroll", history: false, attributes, scorecards: [] };
   writeDataProviderSettings(home, { version: 1, provider, agentKey: "agent", name: "Works", offers: [], ...settings });
   await initDomain({
@@ -133,9 +137,9 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
   writeFileSync(file, "id,income\n00017,5\n");
   await assert.rejects(
     take({ yes: true }),
-    /no column "Personalnummer"\. Did you mean "id"\? .*jsonc, or repeat with --attribute income/,
+    /no column "Personalnummer"\. Did you mean "id"\? .*jsonc\. For a new mapping, .* --attribute income/,
   );
-  await assert.rejects(take({ dryRun: true }), /repeat with --attribute income/);
+  await assert.rejects(take({ dryRun: true }), /with --attribute income/);
 });
 
 test("a script needs the file's day, while a terminal shows the day of its last change", async (t) => {
@@ -162,6 +166,18 @@ test("a script can't use a mapping that an earlier release saved without a confi
 
   await assert.rejects(take({ yes: true }), /nobody has confirmed.*check \S*jsonc, and name it with --mapping/);
   assert.match(await take({ yes: true, mapping }), /1 added/);
+});
+
+test("each attribute's file keeps its own confirmed mapping", async (t) => {
+  const { file, take } = await createDataProviderFixture(t, {}, ["income", "bonus"]);
+  const lines = createFakeTerminal(t);
+  for (const yes of [false, true]) {
+    for (const attribute of ["income", "bonus"]) {
+      writeFileSync(file, `id,${attribute}\nE1,5\n`);
+      if (!yes) lines.push("", "y");
+      assert.match(await take({ attribute, yes }), yes ? /1 unchanged/ : /1 added/);
+    }
+  }
 });
 
 test("a script stops at a new column of last days", async (t) => {
@@ -474,7 +490,7 @@ test("the first import's screen offers the columns with amounts", async (t) => {
   writeFileSync(file, "Employee ID,Title,BasePay,TotalPay\n11,Clerk,92000,99000\n12,Driver,48000,52000\n");
 
   await assert.rejects(take());
-  assert.match(printed.logged, /Columns with amounts: "BasePay", "TotalPay"\. Choose one/);
+  assert.match(printed.logged, /Columns with amounts: \d "BasePay", \d "TotalPay"\. Choose one/);
 });
 
 test("a heading or a cell can't start a line of an import's output", async (t) => {

@@ -1,11 +1,8 @@
-import { createHash } from "node:crypto";
-import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError, oneLine, shellWord } from "@quorate/core/internal";
 import type { ImportInspection, ImportMapping, ImportProgress, StateSummary } from "@quorate/domain/internal";
-import { setJsonMembers } from "@quorate/service/internal";
 import { type Answers, describeReport, withAnswer } from "@quorate/tables/internal";
 import { type Command, Option } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
@@ -15,7 +12,6 @@ import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { createAsk } from "../input/table-prompts.ts";
 import { confirm } from "../job/request/panel.ts";
-import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import { applyRoleOptions, type RoleOptions, withRoleOptions } from "./column-roles.ts";
 import { confirmImport, describeMapping } from "./confirm-import.ts";
@@ -23,8 +19,9 @@ import { describeCounts, describePeople, describePreview } from "./describe-impo
 import { findImportDay } from "./import-day.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
 import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
+import { findMappingPath, listAttributes, saveMapping } from "./saved-mapping.ts";
 import { fitNotation } from "./saved-notation.ts";
-import { dataProviderFolder, readDataProviderSettings } from "./settings.ts";
+import { readDataProviderSettings } from "./settings.ts";
 
 type ImportOptions = SourceOptions &
   RoleOptions &
@@ -63,7 +60,7 @@ export function importCommand(command: Command): void {
     .option("--as-of <date>", "the day that the file describes. In a terminal, and without --source, it's optional")
     .option("--take-over", "with --source: move these people out of the default source")
     .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
-    .option("--attribute <name>", "propose a new mapping for this attribute");
+    .option("--attribute <name>", "propose a new mapping for this attribute. In a script, use its saved one");
   withSourceOptions(withRoleOptions(withProposalOptions(take)))
     .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
     .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
@@ -98,7 +95,8 @@ export async function importRecords(context: Context, path: string, options: Imp
     if (isAboutSource && error.message.includes(" --")) {
       // A database URL may contain a password.
       const source = path.includes("://") ? "URL" : shellWord(path);
-      error.message += `\nThese options go with: ${context.next(`data-provider import ${source}`)}`;
+      const named = options.source === undefined ? "" : ` --source ${shellWord(options.source)}`;
+      error.message += `\nThese options go with: ${context.next(`data-provider import ${source}${named}`)}`;
     }
     throw error;
   }
@@ -148,8 +146,10 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     }
   };
 
-  const file = options.mapping ?? getMappingPath(context.home, dataset, options.source);
-  const isProposed = own === undefined && (proposal !== undefined || !existsSync(file));
+  const file = options.mapping ?? (await findMappingPath(context.home, dataset, options));
+  // A script can't confirm a new mapping, so its --attribute chooses among the saved ones.
+  const wantsNew = PROPOSAL_OPTIONS.some((name) => options[name] !== undefined && (isChecked || name !== "attribute"));
+  const isProposed = own === undefined && (wantsNew || !existsSync(file));
   let text: string | undefined;
   let written: ImportMapping;
   if (isProposed) {
@@ -215,9 +215,11 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   /** Suggests what to do when the file's columns don't match the mapping. */
   const advise = (error: unknown): never => {
     if (!isQuorateError(error, "MAPPING_INVALID") || error.details?.column === undefined) throw error;
-    const [attribute] = written.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
+    const [attribute] = listAttributes(written);
     const anew =
-      own === undefined && attribute !== undefined ? `, or repeat with --attribute ${attribute} for a new mapping` : "";
+      own === undefined && attribute !== undefined
+        ? `. For a new mapping, repeat in a terminal with --attribute ${attribute}, or whichever attribute this file has`
+        : "";
     throw new FatalError("MAPPING_INVALID", `${error.message} Change the column's name in ${file}${anew}.`, {
       docsPath: "operate/import.md#mappings",
       details: error.details,
@@ -336,7 +338,7 @@ function describeUnconfirmed(
   records: string,
   mapping: ImportMapping,
 ): FatalError {
-  const [attribute = ""] = mapping.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
+  const [attribute = ""] = listAttributes(mapping);
   const write = next(`data-provider mapping ${shellWord(records)} --attribute ${shellWord(attribute)}`);
   const alternative = saved === undefined ? `save the output of ${write}, check it` : `check ${saved}`;
   return new FatalError(
@@ -345,13 +347,6 @@ function describeUnconfirmed(
       `or --json. Or ${alternative}, and name it with --mapping.`,
     { docsPath: "operate/import.md#scheduled-imports" },
   );
-}
-
-/** Each source has its own saved mapping. Its name is hashed, so that it can't choose a path. */
-function getMappingPath(home: string, { dataset }: Dataset, sourceName: string | undefined): string {
-  const suffix =
-    sourceName === undefined ? "" : `-${createHash("sha256").update(sourceName).digest("hex").slice(0, 16)}`;
-  return join(dataProviderFolder(home), `mapping-${dataset.slice(2, 10)}${suffix}.jsonc`);
 }
 
 type Dataset = StateSummary["datasets"][number];
@@ -399,18 +394,5 @@ async function askTimeZone(
     const prompt = "Time zone, such as Europe/Berlin, or UTC for the days as written: ";
     const typed = (await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal)).trim();
     if (isTimeZone(typed)) return typed;
-  }
-}
-
-/** Saves the mapping and the file's format for the next import. The records are stored even if this fails. */
-function saveMapping({ output }: Context, file: string, text: string, answers: object): void {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
-  const names = Object.keys(answers).join(", ");
-  const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
-  try {
-    safeWriteFile(file, names === "" ? text : setJsonMembers(text, answers), SHARED);
-    output.step(`saved ${what} for next time: ${file}`);
-  } catch {
-    output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);
   }
 }
