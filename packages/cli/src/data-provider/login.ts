@@ -55,7 +55,7 @@ async function connectLogin(context: Context, issuer: string, options: LoginOpti
 
   const redirectUri = `${url.replace(/\/$/, "")}/consent/callback`;
   const clientSecret = clientSecretFile && readTextFile(clientSecretFile, "client secret").trim();
-  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope, allowStaleLogin };
+  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope, allowStaleLogin, logoutRedirect: true };
   const { parseDomainConfig, checkLogout } = await loadDataProvider();
   parseDomainConfig({ ...buildDataProviderConfig(context), login });
   const logout = await checkLogout(login);

@@ -19,7 +19,7 @@ export type TestLogin = {
   stop(): Promise<void>;
 };
 
-const CLIENT = { clientId: "consent-page", claim: "employee", scope: "openid payroll" };
+const CLIENT = { clientId: "consent-page", claim: "employee", scope: "openid payroll", logoutRedirect: true };
 const LIFETIME_S = 1_800;
 const FORM = { most: 1_024, types: ["application/x-www-form-urlencoded"] };
 

@@ -72,6 +72,8 @@ export type LoginConfig = {
    * shared device can then read the last person's record, and agree for them.
    */
   readonly allowStaleLogin?: boolean | undefined;
+  /** Says that the issuer allows `redirectUri` after a logout. It only counts while the issuer itself doesn't tell. */
+  readonly logoutRedirect?: boolean | undefined;
 };
 
 /** Where a domain provider's agent lives and what it does. */
@@ -255,15 +257,8 @@ const loginSchema = z.strictObject({
     .regex(/(^| )openid( |$)/, "must include openid")
     .default("openid"),
   allowStaleLogin: z.boolean().optional(),
+  logoutRedirect: z.boolean().optional(),
 });
-
-/** Reads a login that 0.6.0 stored, when the logout was a setting. */
-function dropLogoutRedirect(login: unknown): unknown {
-  if (typeof login !== "object" || login === null || !("logoutRedirect" in login)) return login;
-
-  const { logoutRedirect: _, ...rest } = login;
-  return rest;
-}
 
 /** Schema of the agent's configuration. Unknown members are refused. */
 export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObject({
@@ -283,7 +278,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   profile: profileSchema.optional(),
   identifier: line(80).optional(),
   relays: z.strictObject({ urls: z.array(urlSetting).min(1).max(16), market: address }).optional(),
-  login: z.preprocess(dropLogoutRedirect, loginSchema).optional(),
+  login: loginSchema.optional(),
   privacyUrl: secureUrl.optional(),
   contact: z.union([z.email(), secureUrl], "expected an email address or an https:// URL").optional(),
   listen: z.strictObject({ host, port: port.default(7_500) }).default({ host: "127.0.0.1", port: 7_500 }),

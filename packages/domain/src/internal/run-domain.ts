@@ -45,6 +45,7 @@ import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { type ChainReader, createChainReader } from "./chain/chain-reader.ts";
 import { getRequiredGasBalance } from "./chain/liabilities.ts";
 import { type DomainConfig, domainConfigError, parseDomainConfig } from "./config.ts";
+import { LogoutWatch } from "./consent/logout-watch.ts";
 import { createMailbox } from "./consent/mailbox.ts";
 import { createConsentPage } from "./consent/page.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
@@ -209,6 +210,8 @@ async function lead(
       onProved: (durationMs) => meters.proved(durationMs),
       onCaughtUp,
     });
+    const logout = domain.consent && config.login && new LogoutWatch(config.login, logger);
+    void logout?.follow(inner);
     const meters = registerDomainMetrics(metrics, () => domain.status());
     registerFreshnessMetrics(metrics, state, config.maxRecordAgeS, clock);
     metrics.gauge("domain_keys_replaced", "1 if the market has replaced its proving keys", [], () =>
@@ -257,7 +260,7 @@ async function lead(
         expireKey: (request) => domain.expireKey(request),
         question: maintenance.question,
         subject: (action, message) => domain.subject(action, message),
-        consentPage: domain.consent && createConsentPage(domain.consent),
+        consentPage: domain.consent && createConsentPage(domain.consent, logout),
         logger,
         onRequest: (route, status, seconds) => meters.request(route, status, seconds),
       }),

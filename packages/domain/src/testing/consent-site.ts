@@ -36,6 +36,8 @@ type Check = {
 export class ConsentSite {
   world!: World;
   hasRelays = true;
+  /** What the page knows about the issuer's logout. */
+  readonly logout: { leadsBack: boolean } = { leadsBack: true };
   readonly checks: Map<string, Check> = new Map();
   #url = "";
 
@@ -61,7 +63,7 @@ export class ConsentSite {
     // Tests restart the agent, and each one has its own page.
     const pages = new Map<object, RequestHandler>();
     const consentPage: RequestHandler = (...call) => {
-      const page = pages.get(world.domain) ?? createConsentPage(world.domain.consent ?? unused());
+      const page = pages.get(world.domain) ?? createConsentPage(world.domain.consent ?? unused(), site.logout);
       pages.set(world.domain, page);
       return page(...call);
     };

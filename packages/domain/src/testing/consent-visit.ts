@@ -33,7 +33,7 @@ export async function openVisit(t: TestContext): Promise<OpenVisit> {
   const login = { reference: "E1", issuer: "https://login.example", account: "E1" };
   return {
     site,
-    visit: { ...context, login: undefined, cookies, sessions },
+    visit: { ...context, login: undefined, logoutLeadsBack: true, cookies, sessions },
     link: (await createLinks(context)(secret, "test")) as Link,
     subject: context.subjects.byReference("E1") ?? assert.fail(),
     signIn: (changes) => sessions.start({ secret, login, ...changes }),

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { type CertifiedIssuerOptions, startCertifiedIssuer } from "../../testing/certified-issuer.ts";
-import { World } from "../../testing/world.ts";
 import { checkLogout } from "./check-logout.ts";
 
 const CLIENT = {
@@ -37,10 +36,4 @@ test("claims nothing about an issuer that answers every logout alike, and refuse
 
   status = 503;
   assert.match((await assertCode(checkLogout({ ...CLIENT, issuer }), "DOMAIN_CONFIG")).message, /can't be used/);
-});
-
-test("opens the settings of 0.6.0, with its logoutRedirect", async () => {
-  const login = { ...CLIENT, issuer: "https://login.example" };
-  using world = await World.start({ config: { login: { ...login, logoutRedirect: false } } });
-  assert.deepEqual(world.config().login, login);
 });

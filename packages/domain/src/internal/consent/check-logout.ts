@@ -21,8 +21,13 @@ export async function checkLogout(config: LoginConfig): Promise<LogoutSupport> {
   );
 }
 
-async function probeLogout(config: LoginConfig): Promise<LogoutSupport | "refused"> {
-  const [client] = await discover(config);
+/** Like {@link checkLogout}, but a refusal is an answer. */
+export async function probeLogout(config: LoginConfig, stop?: AbortSignal): Promise<LogoutSupport | "refused"> {
+  const send = (url: string | URL, options: object): Promise<Response> => {
+    const timeout = AbortSignal.timeout(TIMEOUT_S * 1_000);
+    return fetch(url, { ...options, signal: stop === undefined ? timeout : AbortSignal.any([stop, timeout]) });
+  };
+  const [client] = await discover(config, send);
   const logoutUrl = buildLogoutUrl(client, config);
   if (logoutUrl === undefined) return "none";
 
@@ -31,8 +36,7 @@ async function probeLogout(config: LoginConfig): Promise<LogoutSupport | "refuse
     if (uri === undefined) url.searchParams.delete("post_logout_redirect_uri");
     else url.searchParams.set("post_logout_redirect_uri", uri);
 
-    const signal = AbortSignal.timeout(TIMEOUT_S * 1_000);
-    const { status, body } = await fetch(url, { redirect: "manual", headers: { accept: "text/html" }, signal });
+    const { status, body } = await send(url, { redirect: "manual", headers: { accept: "text/html" } });
     await body?.cancel();
     return status < 400;
   };

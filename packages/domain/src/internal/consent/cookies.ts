@@ -6,6 +6,9 @@ import type { LoginAccount, LoginChecks } from "./login.ts";
 /** How long a session lasts after its latest screen. */
 export const IDLE_LIMIT_S = 120;
 
+/** How long a decision lasts while its person is at the issuer's logout, or waits for their consent to be sent. */
+export const WAIT_LIMIT_S = 600;
+
 /** What a person chose. */
 export type Decision = "agreed" | "declined";
 
@@ -16,6 +19,8 @@ export type Session = {
   readonly login?: (LoginAccount & { readonly reference: string }) | undefined;
   readonly code?: string | undefined;
   readonly decision?: Decision | undefined;
+  /** When it reaches the idle limit, in Unix seconds. Only a decision outlasts that. */
+  readonly idleAt: number;
   /** The ID of the screen that shows it. Undefined between two screens. */
   readonly view?: string | undefined;
 };
@@ -44,7 +49,7 @@ const LIFETIMES_S: Readonly<Partial<Record<keyof Contents, number>>> = {
 /** A browser's cookies, with this request's changes. They're encrypted, so it can neither read nor forge them. */
 export type Cookies = {
   get<Name extends keyof Contents>(name: Name): Contents[Name] | undefined;
-  set<Name extends keyof Contents>(name: Name, value: Contents[Name]): void;
+  set<Name extends keyof Contents>(name: Name, value: Contents[Name], lifetimeS?: number): void;
   clear(name: keyof Contents): void;
 };
 
@@ -75,8 +80,7 @@ export function openCookies({ state, config, clock }: ConsentContext, req: Reque
         throw error;
       }
     },
-    set(name, value) {
-      const lifetimeS = LIFETIMES_S[name] ?? IDLE_LIMIT_S;
+    set(name, value, lifetimeS = LIFETIMES_S[name] ?? IDLE_LIMIT_S) {
       const sealed = vault.seal(`cookie/${name}`, [value, unixSeconds(clock) + lifetimeS]);
       const text = Buffer.from(sealed).toString("base64url");
       texts.set(name, text);

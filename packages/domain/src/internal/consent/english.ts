@@ -40,6 +40,8 @@ export const english: Words = {
     recordChanged: "Your record has just changed, so nothing was sent. Please look again.",
     unsent: "Your “I agree” didn't take effect, so nothing was sent.",
     signedOut: "You're signed out of this page, so that nobody else sees your details.",
+    ifAgreed:
+      "If you already agreed, we've sent your consent or are about to. Don't apply again: ask them for the result.",
     idleSoon: "Are you still there? We'll sign you out in 30 seconds.",
     idleLimit: "We'll sign you out after two minutes on this screen.",
     closingIn: "Careful: questions are closing in on your exact number.",
@@ -50,6 +52,7 @@ export const english: Words = {
     noReason: "If you decline, they stop waiting. They don't learn why.",
     stillSignedIn: "You're still signed in to your account.",
     signOutHere: "If others use this device, sign out before you leave.",
+    signOutTab: "Signing out opens a new tab. Come back to this one afterward.",
     signOutElsewhere:
       "We can't sign you out from here. If others use this device, sign out on your account's own site, or clear this browser's cookies.",
   },
@@ -118,7 +121,7 @@ export const english: Words = {
     declined: ["You declined", "They learn that you declined, but not why."],
     ended: [
       "This link doesn't work anymore",
-      "It was used, has expired or isn't complete. If you still need one, ask its sender.",
+      "It was used, has expired or isn't complete. If you haven't agreed and still want to, ask its sender for a new one.",
     ],
     refused: [
       "We don't answer this asker",

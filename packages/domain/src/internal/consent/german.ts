@@ -39,6 +39,8 @@ export const german: Words = {
     recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
     unsent: "Ihr „Ich willige ein“ blieb ohne Wirkung, daher wurde nichts gesendet.",
     signedOut: "Sie sind von dieser Seite abgemeldet, damit niemand sonst Ihre Daten sieht.",
+    ifAgreed:
+      "Falls Sie schon eingewilligt haben, ist Ihre Einwilligung gesendet oder unterwegs. Stellen Sie keinen neuen Antrag, sondern fragen Sie dort nach dem Ergebnis.",
     idleSoon: "Sind Sie noch da? Wir melden Sie in 30 Sekunden ab.",
     idleLimit: "Nach zwei Minuten auf dieser Seite melden wir Sie ab.",
     closingIn: "Vorsicht: Die Fragen grenzen Ihren genauen Wert ein.",
@@ -50,6 +52,7 @@ export const german: Words = {
     noReason: "Wenn Sie ablehnen, endet die Anfrage. Den Grund geben wir nicht weiter.",
     stillSignedIn: "Sie sind noch mit Ihrem Konto angemeldet.",
     signOutHere: "Wenn auch andere dieses Gerät nutzen, melden Sie sich ab, bevor Sie gehen.",
+    signOutTab: "Die Abmeldung öffnet einen neuen Tab. Kehren Sie danach zu diesem zurück.",
     signOutElsewhere:
       "Von hier aus können wir Sie nicht abmelden. Wenn auch andere dieses Gerät nutzen, melden Sie sich auf der Seite Ihres Kontos ab, oder löschen Sie die Cookies dieses Browsers.",
   },
@@ -125,7 +128,7 @@ export const german: Words = {
     declined: ["Sie haben abgelehnt", "Wir haben das weitergegeben, ohne einen Grund zu nennen."],
     ended: [
       "Dieser Link gilt nicht mehr",
-      "Er ist verbraucht, abgelaufen oder unvollständig. Bitten Sie den Absender bei Bedarf um einen neuen.",
+      "Er ist verbraucht, abgelaufen oder unvollständig. Wenn Sie noch einwilligen möchten, bitten Sie den Absender um einen neuen.",
     ],
     refused: [
       "Dieser Stelle antworten wir nicht",

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
-import { IDLE_LIMIT_S } from "./cookies.ts";
 import { CODE_SCRIPT, SESSION_SCRIPT } from "./scripts.ts";
+import type { View } from "./sessions.ts";
 
 /** Markup that is safe to send. */
 export type Html = { readonly markup: string };
@@ -71,8 +71,7 @@ export type Content = { readonly title: string; readonly body: Html; readonly ac
 type Frame = {
   readonly provider: string;
   readonly language: string;
-  /** The screen's ID, if it belongs to a session. */
-  readonly view: string | undefined;
+  readonly view: View | undefined;
   readonly signedInAs: Part;
   readonly idleWarning: Part;
   readonly links: Part;
@@ -83,8 +82,8 @@ export function renderPage(frame: Frame, { title, body, actions }: Content): str
   const { provider, language, view, signedInAs, idleWarning, links } = frame;
   const guard =
     view &&
-    html`<script data-view="${view}">${{ markup: SESSION_SCRIPT }}${SCRIPT_END}
-<noscript><meta http-equiv="refresh" content="${`${IDLE_LIMIT_S}`}; url=?left=${view}"></noscript>`;
+    html`<script data-view="${view.id}" data-limit="${`${view.limitS}`}">${{ markup: SESSION_SCRIPT }}${SCRIPT_END}
+<noscript><meta http-equiv="refresh" content="${`${view.limitS}`}; url=?left=${view.id}"></noscript>`;
 
   return html`<!doctype html>
 <html lang="${language}">

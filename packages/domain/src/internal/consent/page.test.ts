@@ -192,7 +192,7 @@ describe("the consent page", () => {
     );
   });
 
-  it("takes a code once, and remembers a browser on request, until another code or person comes", async (t) => {
+  it("takes a code once, and remembers a browser on request, until it signs out or another code comes", async (t) => {
     const site = await ConsentSite.start(t);
     const [check, code] = [await site.invite(), site.createCode()];
     assert.match((await site.signIn(check, "123")).html, /16 letters/);
@@ -215,7 +215,11 @@ describe("the consent page", () => {
 
     const tablet = browser.copy();
     await tablet.open((await site.invite({ named: friend })).url);
-    assert.doesNotMatch(tablet.html, /Ada/);
+    assert.match(tablet.html, /match your account.*Sign out/s);
+    assert.doesNotMatch(tablet.html, /Ada|E1<|52,000|Signed in as/);
+    await tablet.open(browser.url);
+    assert.equal(tablet.title, REVIEW, "an asker's typo costs no sign-in");
+    await tablet.submit({ action: "signOut" });
     await tablet.open(browser.url);
     assert.equal(tablet.title, "Enter your code");
 

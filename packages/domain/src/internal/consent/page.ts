@@ -4,12 +4,13 @@ import { createRateLimiter, createSourceResolver, readBody } from "@quorate/serv
 import { type DomainErrorCode, domainError, domainErrors } from "@quorate/wire/internal";
 import { type Request, type Response, Router } from "express";
 import type { ConsentContext } from "./context.ts";
-import { openCookies } from "./cookies.ts";
+import { IDLE_LIMIT_S, openCookies, WAIT_LIMIT_S } from "./cookies.ts";
 import { english } from "./english.ts";
 import { german } from "./german.ts";
 import { SCRIPT_SOURCES, STYLE_SOURCE } from "./layout.ts";
 import { createLinks } from "./links.ts";
 import { createLogin } from "./login.ts";
+import type { LogoutWatch } from "./logout-watch.ts";
 import { renderScreen, type Screen } from "./screens.ts";
 import { createSessions } from "./sessions.ts";
 import { catchUpLogout, findIssuerSession, submitSignOut } from "./sign-out.ts";
@@ -31,7 +32,7 @@ const FORM = { most: 1_024, types: ["application/x-www-form-urlencoded"] };
 const REFRESH_S = 2;
 
 /** Creates the routes of the consent page. */
-export function createConsentPage(context: ConsentContext): Router {
+export function createConsentPage(context: ConsentContext, logout: Pick<LogoutWatch, "leadsBack"> | undefined): Router {
   const { config, logger } = context;
   const login = config.login && createLogin(config.login, context.clock);
   const findLink = createLinks(context);
@@ -72,7 +73,8 @@ export function createConsentPage(context: ConsentContext): Router {
   const handle = async (req: Request, res: Response): Promise<void> => {
     res.set(HEADERS);
     const cookies = openCookies(context, req, res);
-    const visit = { ...context, login, cookies, sessions: openSessions(cookies) };
+    const logoutLeadsBack = logout?.leadsBack === true;
+    const visit = { ...context, login, logoutLeadsBack, cookies, sessions: openSessions(cookies) };
     const url = new URL(req.url, "http://localhost");
     const step = await takeStep(req, res, visit, url).catch((error: unknown) => toFailure(error, res));
     if (step.kind === "redirect") return res.redirect(303, step.url);
@@ -83,7 +85,8 @@ export function createConsentPage(context: ConsentContext): Router {
 
     const secret = `${req.params.secret}`;
     const keepsSession = isOwnNavigation(req) && step.notice !== "signedOut";
-    const view = keepsSession ? visit.sessions.show(secret) : undefined;
+    const limitS = step.kind === "sending" ? WAIT_LIMIT_S : IDLE_LIMIT_S;
+    const view = keepsSession ? visit.sessions.show(secret, limitS) : undefined;
     const words = req.acceptsLanguages("en", "de") === "de" ? german : english;
     res
       .type("html")

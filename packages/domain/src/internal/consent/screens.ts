@@ -5,13 +5,15 @@ import { CODE_GUARD, type Content, type Html, html, renderPage } from "./layout.
 import type { Link } from "./links.ts";
 import type { CodeProblem, LoginProblem } from "./login-problems.ts";
 import type { Obstacle, Review } from "./review.ts";
+import type { View } from "./sessions.ts";
+import type { IssuerSession } from "./sign-out.ts";
 import type { Ending, Words } from "./words.ts";
 
 /** What has just happened. An `unsent` "I agree" didn't take effect. */
 export type Notice = "signedOut" | "unsent" | "recordChanged";
 
 /** What the consent page shows. */
-export type Screen = { readonly signedInAs?: string; readonly notice?: Notice | undefined } & (
+export type Screen = { readonly signedInAs?: string | undefined; readonly notice?: Notice | undefined } & (
   | { readonly kind: "start"; readonly link: Link; readonly problem: LoginProblem | undefined }
   | { readonly kind: "code"; readonly link: Link; readonly problem?: CodeProblem }
   | { readonly kind: "review"; readonly link: Link; readonly review: Review }
@@ -22,9 +24,8 @@ export type Screen = { readonly signedInAs?: string; readonly notice?: Notice | 
 type Site = Pick<DomainConfig, "name" | "identifier" | "login" | "privacyUrl" | "contact"> & {
   readonly words: Words;
   /** Set while the person is signed in at the issuer. */
-  readonly issuerSession: { readonly canEnd: boolean } | undefined;
-  /** The screen's ID, if it belongs to a session. */
-  readonly view: string | undefined;
+  readonly issuerSession: IssuerSession | undefined;
+  readonly view: View | undefined;
 };
 type ScreenOfKind<Kind> = Extract<Screen, { readonly kind: Kind }>;
 
@@ -73,7 +74,7 @@ function getContent(screen: Screen, site: Site): Content {
     case "obstacle":
       return showObstacle(screen, site);
     default:
-      return showEnding(screen.kind, screen.link, site);
+      return showEnding(screen, site);
   }
 }
 
@@ -159,7 +160,7 @@ function showObstacle({ obstacle }: ScreenOfKind<"obstacle">, site: Site): Conte
   };
 }
 
-function showEnding(ending: Ending, link: Link | undefined, { words }: Site): Content {
+function showEnding({ kind: ending, link, notice }: ScreenOfKind<Ending>, { words }: Site): Content {
   const [title, advice] = words.endings[ending];
   const body = html`<p>${advice}</p>`;
   if (ending === "sending")
@@ -167,21 +168,31 @@ function showEnding(ending: Ending, link: Link | undefined, { words }: Site): Co
   if (ending === "failed") return { title, body, actions: [html`<a href="?">${words.labels.retry}</a>`] };
 
   // Whoever sees `ended` may be the device's next user, and the asker's site may show them its decision.
-  const back = ending === "ended" ? undefined : link?.returnUrl;
+  if (ending === "ended")
+    return {
+      title,
+      body: html`${notice !== "unsent" && html`<p><b>${words.sentences.ifAgreed}</b></p>`}${body}`,
+      actions: [],
+    };
+
+  const back = link?.returnUrl;
   return { title, body, actions: [back && html`<a href="${back}">${words.labels.backTo} ${new URL(back).host}</a>`] };
 }
 
 /** Offers "Sign out" while any session is open, and warns once only the issuer's is left. */
 function addSignOut(content: Content, { kind, signedInAs }: Screen, { issuerSession, view, words }: Site): Content {
   const { labels, sentences } = words;
-  const button = showButton("signOut", labels.signOut);
-  const canSignOut = signedInAs !== undefined || view !== undefined || issuerSession?.canEnd === true;
+  const isLastScreen = ["sent", "declined", "delayed"].includes(kind);
+  // A logout that doesn't lead back mustn't replace the screen that leads to the asker.
+  const needsTab = (isLastScreen || kind === "sending") && issuerSession?.canEnd === true && !issuerSession.leadsBack;
+  const button = showButton("signOut", labels.signOut, needsTab);
+  const canSignOut =
+    signedInAs !== undefined || kind === "obstacle" || view !== undefined || issuerSession?.canEnd === true;
   const actions = [content.actions, canSignOut && button];
   if (signedInAs !== undefined || issuerSession === undefined) return { ...content, actions };
 
   const advice = issuerSession.canEnd ? sentences.signOutHere : sentences.signOutElsewhere;
-  const body = html`${content.body}${showAlert(`${sentences.stillSignedIn} ${advice}`)}`;
-  const isLastScreen = ["sent", "declined", "delayed"].includes(kind);
+  const body = html`${content.body}${showAlert(`${sentences.stillSignedIn} ${advice}`)}${needsTab && html`<small>${sentences.signOutTab}</small>`}`;
   return { ...content, body, actions: isLastScreen && issuerSession.canEnd ? actions.toReversed() : actions };
 }
 
@@ -194,8 +205,8 @@ function showQuestion({ request, returnUrl }: Link, words: Words, more?: Html): 
   </dl>`;
 }
 
-function showButton(action: string, label: string): Html {
-  return html`<button name="action" value="${action}">${label}</button>`;
+function showButton(action: string, label: string, opensTab = false): Html {
+  return html`<button name="action" value="${action}"${opensTab && html` formtarget="_blank"`}>${label}</button>`;
 }
 
 function showAlert(text: string): Html {

@@ -10,9 +10,9 @@ const WARNING_S = 30;
  * tablet sleeps. `?left` ends only this screen's session, so a forgotten tab can't sign the next person out.
  */
 export const SESSION_SCRIPT: string = `
-const { view } = document.currentScript.dataset;
+const { view, limit } = document.currentScript.dataset;
 const cookie = "quorate-view-" + view + "=";
-const deadline = Date.now() + ${IDLE_LIMIT_S * 1_000};
+const deadline = Date.now() + limit * 1000;
 const timer = setInterval(checkIdle, 1000);
 let submittedAt = 0;
 

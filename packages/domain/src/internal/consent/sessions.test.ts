@@ -64,7 +64,7 @@ test("an ended session is remembered until its last cookie has expired", async (
   signIn();
   const first = visit.sessions.find() ?? assert.fail();
   signIn();
-  site.world.clock.advance(119_000);
+  site.world.clock.advance(599_000);
   visit.sessions.end();
 
   visit.cookies.set("session", first);
@@ -99,6 +99,45 @@ test("whoever comes after a decision sees neither it nor the way to the asker's"
   assert.doesNotMatch(next.html, /lender\.example/);
 });
 
+test("the way back survives ten minutes of sleep during the wait, and two once it's shown", async (t) => {
+  const { site, check, browser } = await openReview(t);
+  await browser.submit({ action: "agree" });
+  assert.match(browser.html, /data-limit="600".*Sending your consent/s);
+  const late = browser.copy();
+  await site.deliver();
+
+  site.world.clock.advance(599_000);
+  await browser.open(check.url);
+  assert.match(browser.html, /data-limit="120".*was sent.*lender\.example/s);
+
+  site.world.clock.advance(1_000);
+  await late.open(check.url);
+  site.world.clock.advance(119_000);
+  await browser.open(check.url);
+  assert.deepEqual([late.title, browser.title], [ENDED, ENDED]);
+});
+
+test("a code doesn't outlast two idle minutes in a decision's session", async (t) => {
+  const { site, check, browser } = await openReview(t);
+  await browser.submit({ action: "agree" });
+  site.world.domain.consent?.replies.drop(check.invitation.secret);
+  site.world.clock.advance(120_000);
+  await browser.open();
+  assert.match(browser.html, /Enter your code.*nothing was sent/s);
+});
+
+test("an ended link says not to apply again, in the same words after either decision", async (t) => {
+  const pages = new Set<string>();
+  for (const action of ["agree", "decline"]) {
+    const site = await ConsentSite.start(t);
+    const check = await site.invite();
+    await (await site.signIn(check)).submit({ action });
+    pages.add(await (await fetch(check.url)).text());
+  }
+  assert.equal(pages.size, 1);
+  assert.match([...pages].join(), /If you already agreed.*apply again/);
+});
+
 test('an "I agree" says that it failed if the link was declined or has expired', async (t) => {
   const { site, check, browser } = await openReview(t);
   const tab = browser.copy();
@@ -108,4 +147,5 @@ test('an "I agree" says that it failed if the link was declined or has expired',
   await tab.submit({ action: "agree" });
 
   for (const { title, html } of [browser, tab]) assert.deepEqual([title, UNSENT.test(html)], [ENDED, true]);
+  assert.doesNotMatch(browser.html, /already agreed/);
 });

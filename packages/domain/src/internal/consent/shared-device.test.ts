@@ -86,9 +86,55 @@ test("a logout that fails costs neither the consent nor the way back", async (t)
   assert.match(tablet.html, /not registered/);
 
   await site.deliver();
-  await tablet.open(check.url);
+  await tablet.open(`${check.url}?left=review`);
   assert.match(tablet.html, /was sent.*still signed in/s);
   assert.deepEqual([tablet.html.includes(`href="${returnUrl}"`), check.replies.length], [true, 1]);
+});
+
+test("a logout that wouldn't lead back is only offered, beside the way to the lender", async (t) => {
+  const { site, check, tablet, returnUrl, logIn, opensPayslips } = await openLink(t, { allowsLogoutRedirect: false });
+  site.logout.leadsBack = false;
+  await logIn();
+  await tablet.submit({ action: "agree" });
+  assert.equal(tablet.title, "Sending your consent");
+  await site.deliver();
+  await tablet.open();
+  assert.match(tablet.html, /was sent.*still signed in.*value="signOut" formtarget="_blank"/s);
+
+  const next = tablet.copy(/^quorate-issuer/);
+  await next.open((await site.invite()).url);
+  assert.equal(next.title, "Someone's asking about you");
+
+  await tablet.submit({ action: "signOut" });
+  await tablet.submit({ logout: "yes" });
+  assert.deepEqual([tablet.title, await opensPayslips()], ["Signed out", false]);
+  await tablet.open(check.url);
+  assert.ok(tablet.html.includes(`href="${returnUrl}"`));
+});
+
+test("someone who lingers at the issuer's logout still gets back to the lender", async (t) => {
+  const { site, tablet, returnUrl, logIn } = await openLink(t);
+  await logIn();
+  await tablet.submit({ action: "agree" });
+  await site.deliver();
+  site.world.clock.advance(599_000);
+  await tablet.submit({ logout: "yes" });
+  assert.equal(tablet.url, returnUrl);
+});
+
+test("signing out at the issuer after a decision keeps the way back, and signing out again ends it", async (t) => {
+  const { site, check, tablet, returnUrl, logIn } = await openLink(t);
+  await logIn();
+  await tablet.submit({ action: "agree" });
+  await site.deliver();
+  await tablet.open(check.url);
+  await tablet.submit({ action: "signOut" });
+  await tablet.submit({ logout: "yes" });
+  assert.deepEqual([tablet.html.includes(`href="${returnUrl}"`), STILL_SIGNED_IN.test(tablet.html)], [true, false]);
+
+  await tablet.submit({ action: "signOut" });
+  await tablet.open(check.url);
+  assert.equal(tablet.title, "This link doesn't work anymore");
 });
 
 test("every way to end a session leads through the issuer's logout, and then on", async (t) => {

@@ -1,6 +1,6 @@
 // Decides what each request to the consent page leads to.
 import { unixSeconds } from "@quorate/core/internal";
-import type { Decision } from "./cookies.ts";
+import { type Decision, WAIT_LIMIT_S } from "./cookies.ts";
 import { agree, decline } from "./decide.ts";
 import { DOUBLE_TAP_S, findLinkKey, type Link } from "./links.ts";
 import { logView } from "./log-view.ts";
@@ -12,23 +12,16 @@ import { findSignIn, redeemCode } from "./sign-in.ts";
 import { findIssuerSession, signOut, startLogout } from "./sign-out.ts";
 import { reload, type Step, type Visit } from "./visit.ts";
 
-/** How long the page keeps reloading while a consent is on its way. */
-const MAX_WAIT_S = 600;
-
 /** Opens a link. */
 export async function showLink(visit: Visit, link: Link, query: URLSearchParams): Promise<Step> {
-  // A forgotten tab comes here by itself, so this neither shows nor ends a later session.
-  if (query.has("left"))
-    return isOpen(visit, link)
-      ? showEntry(visit, link, query, "signedOut")
-      : { kind: "ended", link, notice: "signedOut" };
+  if (query.has("left")) return showLeft(visit, link, query);
 
   const reply = visit.replies.find(link.secret);
   const decision = findOwnDecision(visit, link);
   const notice = query.has("unsent") ? "unsent" : undefined;
 
   if (reply?.agreement !== undefined && !reply.isSent && decision === "agreed") {
-    const isLate = unixSeconds(visit.clock) > reply.agreement.agreedAt + MAX_WAIT_S;
+    const isLate = unixSeconds(visit.clock) > reply.agreement.agreedAt + WAIT_LIMIT_S;
     return { kind: isLate ? "delayed" : "sending", link };
   }
   if (decision === "declined" && notice !== undefined) return { kind: "declined", link, notice };
@@ -46,15 +39,13 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
     return showEntry(visit, link, query, session?.decision === "agreed" ? "recordChanged" : notice);
 
   const review = await reviewLink(visit, link, signedIn.subject);
-  if (review === "otherPerson" && signedIn.isRemembered) {
-    signOut(visit);
-    return showEntry(visit, link, query, notice);
-  }
-
   const signedInAs = signedIn.subject?.papers?.name ?? signedIn.signIn.reference;
   const hasAgreed = query.has("agreed");
-  if (typeof review === "string")
-    return { kind: "obstacle", link, signedInAs, obstacle: review, notice: hasAgreed ? "unsent" : notice };
+  if (typeof review === "string") {
+    // The link may be about someone who has borrowed a remembered device.
+    const name = signedIn.isRemembered ? undefined : signedInAs;
+    return { kind: "obstacle", link, signedInAs: name, obstacle: review, notice: hasAgreed ? "unsent" : notice };
+  }
 
   logView(visit, link, review, signedIn.signIn);
   return { kind: "review", link, signedInAs, review, notice: hasAgreed ? "recordChanged" : notice };
@@ -128,6 +119,17 @@ export async function finishLogin(visit: Visit, query: URLSearchParams): Promise
   } catch (error) {
     return failLogin(visit, attempt, error);
   }
+}
+
+/** A forgotten tab comes here by itself, so this neither shows nor ends a later screen's session. */
+function showLeft(visit: Visit, link: Link, query: URLSearchParams): Step {
+  const { decision, view } = visit.sessions.find(link.secret) ?? {};
+  const isBackFromLogout = decision !== undefined && view === undefined;
+  if (isBackFromLogout) return reload(link);
+
+  return isOpen(visit, link)
+    ? showEntry(visit, link, query, "signedOut")
+    : { kind: "ended", link, notice: "signedOut" };
 }
 
 function showEntry(visit: Visit, link: Link, query: URLSearchParams, notice: Notice | undefined): Screen {

@@ -7,6 +7,8 @@ import type { Sessions } from "./sessions.ts";
 /** One request. */
 export type Visit = ConsentContext & {
   readonly login: Login | undefined;
+  /** Whether the issuer's logout is known to lead back to this page. */
+  readonly logoutLeadsBack: boolean;
   readonly cookies: Cookies;
   readonly sessions: Sessions;
 };

@@ -44,7 +44,9 @@ type Sentence =
   | "forever"
   | "noReason"
   | "stillSignedIn"
+  | "ifAgreed"
   | "signOutHere"
+  | "signOutTab"
   | "signOutElsewhere";
 type Message = readonly [title: string, advice: string];
 
