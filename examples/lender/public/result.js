@@ -1,4 +1,5 @@
 import { guardScreen } from "./shared-device.js";
+import { guardSleep } from "./sleep.js";
 
 const RETRY_MS = 5_000;
 const TEXTS = {
@@ -12,17 +13,22 @@ const TEXTS = {
   ],
   expired: ["Your application expired", "Please apply again."],
   unanswered: ["We got no answer", "That isn't a no. Ask your payroll provider whether your record is current."],
-  ended: ["This application is closed here", "We show a decision only once, in the browser where you applied."],
+  ended: [
+    "This application is closed here",
+    "We closed this page to protect your privacy. If you agreed to the income check, your application stands and we'll be in touch. You don't need to apply again.",
+  ],
 };
 
 const application = new URLSearchParams(location.search).get("application");
 const heading = document.querySelector("h1");
+const applicant = document.querySelector("#applicant");
 const detail = document.querySelector("#detail");
 const review = document.querySelector("#review");
 const next = document.querySelector("#next");
 
 const viewer = getViewer();
 const renew = guardScreen(close, load);
+const checkSleep = guardSleep(closeAfterSleep);
 let isClosed = false;
 
 /** The ID for which the server shows the decision. A reload keeps it, and a page from the history has none. */
@@ -38,10 +44,18 @@ function getViewer() {
   return isReload ? last.viewer : crypto.randomUUID();
 }
 
-async function load() {
+/** With a viewer, this starts the decision's two minutes on the server again. Without one, it ends them. */
+function ask(viewer) {
   const request = { method: "POST", body: new URLSearchParams(viewer && { viewer }) };
-  const response = await fetch(`/decision/${encodeURIComponent(application)}`, request).catch(() => undefined);
-  const result = response?.ok ? await response.json() : undefined;
+  return fetch(`/decision/${encodeURIComponent(application)}`, request).catch(() => undefined);
+}
+
+async function load() {
+  if (isClosed) return;
+
+  const response = await ask(viewer);
+  const result = response?.ok ? await response.json().catch(() => undefined) : undefined;
+  checkSleep();
   if (isClosed) return;
   if (result !== undefined) return show(result);
   if (response?.status === 404) return close();
@@ -51,17 +65,33 @@ async function load() {
   setTimeout(load, RETRY_MS);
 }
 
-function show({ status, approved, url, receipt, accepts, rpc, testKeys = false }) {
+function show({ status, approved, name, url, receipt, accepts, rpc, testKeys = false }) {
   [heading.textContent, detail.textContent] = TEXTS[status === "yes" && !approved ? "untrusted" : status];
+  applicant.textContent = name ? `Applicant: ${name}` : "";
+  applicant.hidden = !name;
   next.hidden = false;
   review.hidden = status !== "pending";
   if (status === "pending") review.firstChild.href = url;
-  else if (status !== "ended") renew();
+  else if (status !== "ended") startReading();
   if (receipt === undefined || document.querySelector("quorate-receipt")) return;
 
   const proof = document.createElement("quorate-receipt");
   Object.assign(proof, { options: { accepts: { ...accepts, testKeys }, rpc }, receipt });
   detail.after(proof);
+}
+
+/** The two minutes count from now, also on the server, whose response may have been on its way for a while. */
+function startReading() {
+  renew();
+  ask(viewer);
+}
+
+function closeAfterSleep() {
+  const awaitsConsent = !review.hidden;
+  if (isClosed || awaitsConsent) return;
+
+  close();
+  ask(undefined);
 }
 
 function close() {

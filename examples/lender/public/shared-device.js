@@ -1,4 +1,5 @@
-const IDLE_LIMIT_MS = 120_000;
+import { IDLE_LIMIT_MS } from "./sleep.js";
+
 const WARNING_MS = 30_000;
 
 const warning = document.querySelector("#idle");

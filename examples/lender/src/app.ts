@@ -2,15 +2,15 @@ import { hash, randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import express, { type ErrorRequestHandler, type Express, type Request } from "express";
 import { type Checks, isQuorateError } from "quorate/sdk/node";
-import { isApproved } from "./decisions.ts";
+import { findName, isApproved, saveApplication } from "./decisions.ts";
 import { fetchIdentifier, readForm } from "./form.ts";
 import { claimDecision, endSession, findSession, type SessionStore, startSession } from "./sessions.ts";
 
 export type Settings = {
   /** This site's public URL. */
   readonly origin: string;
-  /** Shared by all replicas. */
-  readonly sessions: SessionStore;
+  /** Holds the sessions and decisions. Shared by all replicas. */
+  readonly store: SessionStore;
   /** The data provider that you trust. The local market has a default. */
   readonly providerUrl?: string | undefined;
   /** RPC endpoints for the applicant's browser, so without API keys. */
@@ -23,7 +23,7 @@ const QUESTION = { attribute: "annual income", atLeast: "100000 USD" };
 const PAGES = fileURLToPath(new URL("../public", import.meta.url));
 const VERIFIER = fileURLToPath(import.meta.resolve("quorate/packages/receipt-check/quorate-receipt.js"));
 
-export function createApp(quorate: Checks, { origin, sessions, providerUrl, rpc, testKeys }: Settings): Express {
+export function createApp(quorate: Checks, { origin, store, providerUrl, rpc, testKeys }: Settings): Express {
   const app = express();
   app.get("/quorate-receipt.js", (_request, response) => response.sendFile(VERIFIER, { dotfiles: "allow" }));
   app.use(express.urlencoded(), (_request, response, next) => {
@@ -41,7 +41,7 @@ export function createApp(quorate: Checks, { origin, sessions, providerUrl, rpc,
   // A browser has one application at a time.
   const endApplication = (request: Request): Promise<void> => {
     const { application, secret } = readCookie(request);
-    return endSession(sessions, toCheckId(application, secret));
+    return endSession(store, toCheckId(application, secret));
   };
 
   app.post("/apply", async (request, response) => {
@@ -61,7 +61,8 @@ export function createApp(quorate: Checks, { origin, sessions, providerUrl, rpc,
       askerName: "Harbor Loans",
       returnUrl: `${origin}/result?application=${application}`,
     });
-    await startSession(sessions, check);
+    await saveApplication(store, check.id, form.name);
+    await startSession(store, check);
 
     // The secret stays out of the return URL, so that a forwarded link doesn't lead to the answer.
     const secure = origin.startsWith("https:");
@@ -71,14 +72,16 @@ export function createApp(quorate: Checks, { origin, sessions, providerUrl, rpc,
 
   app.post("/decision/:application", async (request, response) => {
     const id = toCheckId(request.params.application, readCookie(request).secret);
-    if ((await findSession(sessions, id)) === undefined) return void response.sendStatus(404);
+    if ((await findSession(store, id)) === undefined) return void response.sendStatus(404);
 
     // Pays once, however often it's called, and verifies the proof.
     const result = await quorate.finishCheck(id, { wait: false });
-    const mayShow = result.status === "pending" || (await claimDecision(sessions, id, request.body?.viewer));
-    if (!mayShow) return void response.sendStatus(404);
+    if (result.status === "pending") return void response.json(result);
 
-    response.json({ ...result, approved: isApproved(result, testKeys), rpc, testKeys });
+    const name = await findName(store, id);
+    if (!(await claimDecision(store, id, request.body?.viewer))) return void response.sendStatus(404);
+
+    response.json({ ...result, name, approved: isApproved(result, testKeys), rpc, testKeys });
   });
 
   app.post("/sign-out", async (request, response) => {

@@ -19,7 +19,7 @@ const rpc = PUBLIC_RPC?.split(",") ?? quorate.network.rpc;
 const testKeys = TEST_KEYS === "1";
 
 const decisions = store ?? fileRunStore({ directory: "decisions" });
-const app = createApp(quorate, { origin: ORIGIN, sessions: decisions, providerUrl: PROVIDER_URL, rpc, testKeys });
+const app = createApp(quorate, { origin: ORIGIN, store: decisions, providerUrl: PROVIDER_URL, rpc, testKeys });
 app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The lender's site is at ${ORIGIN}`);

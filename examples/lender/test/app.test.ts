@@ -4,27 +4,35 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { checkReceipt } from "quorate/receipt-check";
+import type { CheckResult } from "quorate/sdk/node";
 import { mockChecks, testPeople } from "quorate/sdk/testing";
+import { guardSleep } from "../public/sleep.js";
 import { createApp } from "../src/app.ts";
 import { saveDecision } from "../src/decisions.ts";
 import { fetchIdentifier } from "../src/form.ts";
-import type { SessionStore } from "../src/sessions.ts";
+import { claimDecision, endSession, findSession, type SessionStore, startSession } from "../src/sessions.ts";
 
 /** A site's state, which outlasts a restart. */
 function createState() {
   const values = new Map<string, string>();
-  const sessions: SessionStore = {
+  const locked = new Set<string>();
+  const store: SessionStore = {
     get: async (key) => values.get(key),
     put: async (key, value) => void values.set(key, value),
     delete: async (key) => void values.delete(key),
+    async lock(key) {
+      if (locked.has(key)) return undefined;
+      locked.add(key);
+      return async () => void locked.delete(key);
+    },
   };
-  return { mock: mockChecks(), sessions };
+  return { mock: mockChecks(), store, values };
 }
 
 /** Starts the site on a mock, and submits its form. */
 async function apply(t: TestContext, form: Record<string, string>, state = createState(), testKeys = false) {
-  const { mock, sessions } = state;
-  const app = createApp(mock, { origin: "https://harbor.example", sessions, rpc: [], testKeys });
+  const { mock, store } = state;
+  const app = createApp(mock, { origin: "https://harbor.example", store, rpc: [], testKeys });
   const server = app.listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
@@ -92,6 +100,45 @@ test("shows a decision only to the page that first got it, and any other page en
     assert.equal((await post(path, cookie, other)).status, 404);
     assert.equal((await post(path, cookie)).status, 404);
   }
+});
+
+test("names the applicant with the decision, and not before", async (t) => {
+  const { mock, link, getDecision } = await apply(t, testPeople.above);
+  assert.doesNotMatch(JSON.stringify(await getDecision()), /Alex/);
+  mock.visit(link, "above");
+
+  assert.equal((await getDecision()).name, "Alex Above");
+});
+
+test("of two pages that ask at once, one gets the decision", async () => {
+  const { store } = createState();
+  await startSession(store, { id: "check", deadline: Date.now() / 1_000 });
+
+  const claims = await Promise.all(["one page", "another"].map((viewer) => claimDecision(store, "check", viewer)));
+  assert.deepEqual(claims.toSorted(), [false, true]);
+});
+
+test("a page that asks during a sign-out doesn't bring the session back", async () => {
+  const { store } = createState();
+  await startSession(store, { id: "check", deadline: Date.now() / 1_000 });
+
+  await Promise.all([claimDecision(store, "check", "page"), endSession(store, "check")]);
+  assert.equal(await findSession(store, "check"), undefined);
+});
+
+test("a page may wait for long, but ends after sleeping for over two minutes", (t) => {
+  t.mock.timers.enable({ apis: ["Date", "setInterval"] });
+  const end = t.mock.fn();
+  const check = guardSleep(end);
+
+  for (let second = 0; second < 600; second += 1) t.mock.timers.tick(1_000);
+  t.mock.timers.setTime(Date.now() + 120_000);
+  check();
+  assert.equal(end.mock.callCount(), 0);
+
+  t.mock.timers.setTime(Date.now() + 121_000);
+  check();
+  assert.equal(end.mock.callCount(), 1);
 });
 
 test("a page from the history isn't the first to get a decision", async (t) => {
@@ -168,15 +215,23 @@ for (const [keyRisk, testKeys, expected] of [
   });
 }
 
-test("decides for an applicant who agrees and never comes back", async (t) => {
-  const { mock, link } = await apply(t, testPeople.above);
-  mock.visit(link, "above");
+for (const leaves of ["never comes back", "signs out"]) {
+  test(`saves the name and decision of an applicant who agrees and ${leaves}`, async (t) => {
+    const { mock, store, values, link, cookie, post } = await apply(t, testPeople.above);
+    mock.visit(link, "above");
+    if (leaves === "signs out") await post("/sign-out", cookie);
 
-  const approvals: boolean[] = [];
-  const decisions = { put: async (_key: string, text: string) => void approvals.push(JSON.parse(text).approved) };
-  await mock.finishChecks({ wait: false, onResult: (result) => saveDecision(decisions, result) });
-  assert.deepEqual(approvals, [true]);
-});
+    const saveTwice = (result: CheckResult) => saveDecision(store, result).then(() => saveDecision(store, result));
+    await mock.finishChecks({ wait: false, onResult: saveTwice });
+
+    const decisions = [...values].filter(([key]) => key.startsWith("decision-")).map(([, text]) => JSON.parse(text));
+    assert.deepEqual(
+      decisions.map(({ name, approved }) => [name, approved]),
+      [["Alex Above", true]],
+    );
+    assert.doesNotMatch([...values.values()].join(), /1990-01-01|TEST1001/);
+  });
+}
 
 for (const [field, value, message] of [
   ["name", " ", /your name/],

@@ -1,4 +1,4 @@
-import type { Page } from "@playwright/test";
+import type { Page, Route } from "@playwright/test";
 import { registerSubject } from "@quorate/domain/internal";
 import type { IdentityDocument } from "@quorate/proofs/internal";
 import { testPeople } from "@quorate/sdk/testing";
@@ -81,6 +81,7 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await press(page, "I agree");
     await expectHeading(page, "Approved");
     await expect(page.getByText(/^Yes: annual income/)).toBeVisible();
+    await expect(page.getByText("Applicant: EXAMPLE, Robin Q.")).toBeVisible();
     await savePicture(page, "lender-approved");
     await assertFits(page, "approved");
     await assertAccessible(page, "approved");
@@ -169,6 +170,28 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await expectHeading(page, "Your income wasn't checked");
     await idle(page, "decision", () => expectHeading(page, "Your income wasn't checked"));
     await expectHeading(page, "This application is closed here");
+    await expect(page.locator("body")).not.toContainText(job.papers.name);
+  });
+
+  await test.step("a device that slept during the wait shows no decision, and says that the application stands", async () => {
+    const { page } = await visit({ hasTouch: true, expectsConsole: /status of 404/ });
+    await page.setViewportSize(VIEWPORT);
+    await page.clock.install();
+    await page.goto(lender.url);
+    await fillId(page, job.papers);
+    await press(page, "Verify my income");
+    await expectHeading(page, "Someone's asking about you");
+    const asked = Promise.withResolvers<Route>();
+    await page.route("**/decision/*", asked.resolve, { times: 1 });
+    await press(page, "Decline");
+    const route = await asked.promise;
+
+    await page.clock.setSystemTime(Date.now() + 180_000);
+    await route.continue();
+    await expectHeading(page, "This application is closed here");
+    await expect(page.getByText("your application stands and we'll be in touch")).toBeVisible();
+    await expect(page.locator("body")).not.toContainText("Robin");
+    await savePicture(page, "lender-closed");
   });
 
   await test.step("someone enters a code in German, and declines", async () => {
