@@ -18,7 +18,7 @@ test("a cookie is valid for its lifetime, unchanged and under its own name, and 
     return openCookies(visit, { secure, get: (name: string) => headers[name] } as never, { append } as never);
   };
 
-  const value = { id: "1", secret: "link", code: "1" };
+  const value = { id: "1", secret: "link", code: "1", idleAt: 0 };
   for (const [cookies, isSecure] of [
     [open({}), false],
     [open({}, true), true],

@@ -5,8 +5,7 @@ import { CODE_GUARD, type Content, type Html, html, renderPage } from "./layout.
 import type { Link } from "./links.ts";
 import type { CodeProblem, LoginProblem } from "./login-problems.ts";
 import type { Obstacle, Review } from "./review.ts";
-import type { View } from "./sessions.ts";
-import type { IssuerSession } from "./sign-out.ts";
+import type { IssuerSession, View } from "./sessions.ts";
 import type { Ending, Words } from "./words.ts";
 
 /** What has just happened. An `unsent` "I agree" didn't take effect. */

@@ -7,6 +7,9 @@ import { type Cookies, type Decision, IDLE_LIMIT_S, type Session, WAIT_LIMIT_S }
 /** A screen that belongs to a session, and how long it may stay open. */
 export type View = { readonly id: string; readonly limitS: number };
 
+/** A session that is open at the issuer. */
+export type IssuerSession = { readonly canEnd: boolean; readonly leadsBack: boolean };
+
 /** A browser has one session at a time. */
 export type Sessions = {
   /** @param secret Only finds the session of this link. */

@@ -1,8 +1,6 @@
 // Ends a person's session on this page, and then the one at the issuer.
+import type { IssuerSession } from "./sessions.ts";
 import { reload, type Step, type Visit } from "./visit.ts";
-
-/** A session that is open at the issuer. */
-export type IssuerSession = { readonly canEnd: boolean; readonly leadsBack: boolean };
 
 /** Ends every kind of session on this page. */
 export function signOut({ cookies, sessions }: Visit): void {
