@@ -170,7 +170,7 @@ function showEnding({ kind: ending, link, notice }: ScreenOfKind<Ending>, { word
   if (ending === "ended")
     return {
       title,
-      body: html`${notice !== "unsent" && html`<p><b>${words.sentences.ifAgreed}</b></p>`}${body}`,
+      body: html`${body}${notice !== "unsent" && html`<p><b>${words.sentences.ifAgreed}</b></p>`}`,
       actions: [],
     };
 
